@@ -1169,6 +1169,7 @@ components:
         since: { $ref: '#/components/schemas/eventId', description: 'With `current`, page forward from this event, which isn''t included.' }
         around: { $ref: '#/components/schemas/eventId', description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.' }
         reactions: { $ref: '#/components/schemas/eventId', description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.' }
+        local_only: { type: boolean, description: 'Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.' }
     client.invite:
       type: object
       required: [t, id, conv]
@@ -1913,6 +1914,7 @@ components:
         unread: { $ref: '#/components/schemas/count', description: 'The unread replies, if the user follows the thread.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The unread replies that name the user.' }
         more: { type: boolean, description: 'There are more unread replies. At most 100 are counted.' }
+        incomplete: { type: boolean, description: '`replies` and `participants` may leave out old replies, which only another region has.' }
     server.threads:
       type: object
       required: [t, re, threads]

@@ -210,6 +210,7 @@ paths:
         - { name: since, in: query, description: 'With `current`, page forward from this event, which isn''t included.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: around, in: query, description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: reactions, in: query, description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: local_only, in: query, description: 'Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.', schema: { type: boolean } }
         # END generated
       responses:
         '200': { description: A page of events, content: { application/json: { schema: { $ref: '#/components/schemas/server.page' } } } }

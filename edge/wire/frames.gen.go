@@ -1606,6 +1606,9 @@ type History struct {
 	Around event.ID
 	// With `current`, return only the standing reactions to this message. Page backward with `before`.
 	Reactions event.ID
+	// Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing
+	// about the messages that are left out. Earlier servers ignore this field.
+	LocalOnly bool
 }
 
 // Type returns "history".
@@ -1648,6 +1651,9 @@ func (f *History) appendTo(dst []byte) []byte {
 	if !f.Reactions.IsZero() {
 		dst = appendID(append(dst, `,"reactions":`...), f.Reactions)
 	}
+	if f.LocalOnly {
+		dst = appendBool(append(dst, `,"local_only":`...), f.LocalOnly)
+	}
 	return append(dst, '}')
 }
 
@@ -1665,6 +1671,7 @@ func (f *History) decode(r reader) *Error {
 	f.Since = r.optID("since")
 	f.Around = r.optID("around")
 	f.Reactions = r.optID("reactions")
+	f.LocalOnly = r.boolean("local_only")
 	r.checkHistory(f)
 	return r.err
 }
@@ -4577,6 +4584,8 @@ type Thread struct {
 	Mentions int
 	// There are more unread replies. At most 100 are counted.
 	More bool
+	// `replies` and `participants` may leave out old replies, which only another region has.
+	Incomplete bool
 }
 
 // Type returns "thread".
@@ -4619,6 +4628,9 @@ func (f *Thread) appendTo(dst []byte) []byte {
 	if f.More {
 		dst = appendBool(append(dst, `,"more":`...), f.More)
 	}
+	if f.Incomplete {
+		dst = appendBool(append(dst, `,"incomplete":`...), f.Incomplete)
+	}
 	return append(dst, '}')
 }
 
@@ -4635,6 +4647,7 @@ func (f *Thread) decode(r reader) *Error {
 	f.Unread = int(r.number("unread"))
 	f.Mentions = int(r.number("mentions"))
 	f.More = r.boolean("more")
+	f.Incomplete = r.boolean("incomplete")
 	return r.err
 }
 

@@ -151,6 +151,7 @@ func clientFrames() []ClientFrame {
 		&Ping{ID: 7, Waits: []Wait{{MS: 40_000, Node: "us-east-2"}, {MS: MinWaitMS}}},
 		&Hello{ID: 1, Token: "eyJ.x.y", ListeningMS: 90_000},
 		&ListPins{ID: 10, Conv: convB, Limit: 50, SkipUnavailable: true},
+		&History{ID: 4, Conv: convB, Limit: 50, LocalOnly: true},
 	}
 }
 
@@ -317,6 +318,7 @@ func serverFrames() []ServerFrame {
 		&Page{Re: 4, Conv: convA, Skipped: []event.ID{sampleEvent().ID()}},
 		&Gap{Conv: convA, Head: curA, Unavailable: true},
 		&Error{Re: 2, Code: CodeUnavailable, Message: "try again", RetryMS: 500, Reason: ReasonHistory},
+		&Thread{Re: 27, Conv: convA, Root: hidden.Ref, Replies: 1, Incomplete: true},
 	}
 }
 

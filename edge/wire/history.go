@@ -36,6 +36,12 @@ func (r *reader) checkHistory(f *History) {
 	if f.Onward && !f.Before.IsZero() {
 		r.fail("before", CodeBadRequest, "cannot be combined with after: want only one of them")
 	}
+
+	isPlainBackward := !f.Onward && f.Message.IsZero() && f.Since.IsZero() && f.Around.IsZero() && f.Reactions.IsZero()
+	if f.LocalOnly && !isPlainBackward {
+		r.fail("local_only", CodeBadRequest,
+			"cannot be combined with after, message, since, around or reactions: want only before")
+	}
 	r.checkCurrent(f)
 }
 

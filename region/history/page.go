@@ -84,7 +84,7 @@ type pager struct {
 // read through the history region. A forward page for this region has an event without content for each lost event.
 func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	p := pager{History: h, src: completeSources{h}}
-	page, err := p.readPage(ctx, conv, q)
+	page, err := p.readPage(ctx, conv, q, pager.pageOfEvents)
 	if err != nil || h.database == nil || !q.mayBeBackfill() || reachesUpto(page, q.Upto) {
 		return page, err
 	}
@@ -93,7 +93,7 @@ func (h *History) Page(ctx context.Context, conv event.Conv, q Query) (Page, err
 	if err := h.checkRestored(ctx, conv); err != nil {
 		return Page{}, err
 	}
-	return p.readPage(ctx, conv, q) // the restore may have just ended
+	return p.readPage(ctx, conv, q, pager.pageOfEvents) // the restore may have just ended
 }
 
 // mayBeBackfill reports whether another region asks for all the latest events below its history start. A
@@ -109,7 +109,11 @@ func (q Query) isSequence() bool {
 	return q.Forward && q.Thread.IsZero() && q.Select == state.AllEvents
 }
 
-func (p pager) readPage(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+// pageFunc reads a page of a conversation that exists.
+type pageFunc func(pager, context.Context, shard.Shard, *state.View, Query) (Page, error)
+
+// readPage returns q.Messages if there are any, and otherwise the result of read.
+func (p pager) readPage(ctx context.Context, conv event.Conv, q Query, read pageFunc) (Page, error) {
 	sh := p.shards.Of(conv)
 	c, err := sh.Conversation(ctx, conv)
 	if err != nil {
@@ -128,11 +132,10 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Query) (Page, er
 		return Page{}, &state.Refusal{Code: state.NotFound, Message: "conv: no such conversation"}
 	}
 
-	read := p.pageOfEvents
 	if len(q.Messages) > 0 {
-		read = p.pageOfMessages
+		read = pager.pageOfMessages
 	}
-	page, err := read(ctx, sh, c, q)
+	page, err := read(p, ctx, sh, c, q)
 	page.IsFromReplica = c.NeedsReplica && c.Head.Covers(q.Upto)
 	return page, err
 }

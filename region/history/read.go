@@ -35,10 +35,10 @@ const (
 // the next page still arrives.
 func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	src := &reachableSources{h: h}
-	page, err := src.read(ctx, conv, q)
+	page, err := src.read(ctx, conv, q, pager.pageOfEvents)
 	if errors.Is(err, ErrOutOfReach) && src.hasGivenUp {
 		src = &reachableSources{h: h, wait: waitAlways}
-		return src.read(ctx, conv, q)
+		return src.read(ctx, conv, q, pager.pageOfEvents)
 	}
 	return page, err
 }
@@ -47,7 +47,7 @@ func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, err
 // Of q.Messages, it returns all that are within reach, and lists the others in Page.Skipped.
 func (h *History) ReadPromptly(ctx context.Context, conv event.Conv, q Query) (Page, error) {
 	src := &reachableSources{h: h, wait: waitNever}
-	return src.read(ctx, conv, q)
+	return src.read(ctx, conv, q, pager.pageOfEvents)
 }
 
 // waitRule says when a read waits for a stalled source.
@@ -71,9 +71,9 @@ type reachableSources struct {
 	missingErr error // why the content that is missing from a database is
 }
 
-func (s *reachableSources) read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+func (s *reachableSources) read(ctx context.Context, conv event.Conv, q Query, events pageFunc) (Page, error) {
 	p := pager{History: s.h, src: s, skipsMessages: s.wait == waitNever}
-	page, err := p.readPage(ctx, conv, q)
+	page, err := p.readPage(ctx, conv, q, events)
 
 	isEmpty := err == nil && page.isOutOfReach()
 	hasTimedOut := err != nil && ctx.Err() != nil && s.failure() != nil

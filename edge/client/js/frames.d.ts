@@ -182,6 +182,8 @@ export type HistoryRequest = {
   around?: string;
   /** With `current`, return only the standing reactions to this message. Page backward with `before`. */
   reactions?: string;
+  /** Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field. */
+  local_only?: boolean;
 };
 
 /** Creates an invitation to a room. */
@@ -1141,6 +1143,8 @@ export type ThreadFrame = {
   mentions?: number;
   /** There are more unread replies. At most 100 are counted. */
   more?: true;
+  /** `replies` and `participants` may leave out old replies, which only another region has. */
+  incomplete?: true;
 };
 
 /** The response to `threads`. */

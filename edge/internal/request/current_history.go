@@ -22,7 +22,10 @@ func getCurrentHistory(ctx context.Context, s *Session, f *wire.History) (wire.S
 		q.Select = state.RoomEntries
 	}
 
-	p := &currentPage{Page: &wire.Page{Re: f.ID, Conv: f.Conv, Current: true, Replies: make(map[event.ID]int)}}
+	p := &currentPage{
+		Page: &wire.Page{Re: f.ID, Conv: f.Conv, Current: true, Replies: make(map[event.ID]int)},
+		read: readerFor(s, f),
+	}
 	var err error
 	switch {
 	case !f.Around.IsZero():
@@ -58,6 +61,7 @@ func renameBefore(err error, field string) error {
 type currentPage struct {
 	*wire.Page
 
+	read    readFunc // for the first entries
 	entries int
 	bytes   int // at least the size of the frame
 }
@@ -88,7 +92,7 @@ func (p *currentPage) addAround(ctx context.Context, s *Session, q history.Query
 func (p *currentPage) add(ctx context.Context, s *Session, q history.Query, maxBytes int) (more bool, err error) {
 	limit := q.Limit
 	q.Limit = cmp.Or(limit, 1) // to learn whether there are more
-	read := s.Region.History.Read
+	read := p.read
 	if p.entries > 0 {
 		read = s.Region.History.ReadPromptly
 	}

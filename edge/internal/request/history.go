@@ -41,7 +41,7 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 		}
 	}
 
-	page, err := s.Region.History.Read(ctx, f.Conv, historyQuery(s, f))
+	page, err := readerFor(s, f)(ctx, f.Conv, historyQuery(s, f))
 	if err != nil {
 		return nil, err
 	}
@@ -76,8 +76,16 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 	return response, nil
 }
 
-// readFunc is History.Read or History.ReadPromptly.
+// readFunc is History.Read or one of its variants.
 type readFunc func(context.Context, event.Conv, history.Query) (history.Page, error)
+
+// readerFor returns the function that reads a request's page.
+func readerFor(s *Session, f *wire.History) readFunc {
+	if f.LocalOnly {
+		return s.Region.History.ReadLocal
+	}
+	return s.Region.History.Read
+}
 
 // markUnavailable says that the events beyond one end of a page are out of reach.
 func markUnavailable(page *wire.Page, isForward bool) {
@@ -107,6 +115,7 @@ func threadsByRoot(page history.Page) map[event.ID]*wire.Thread {
 	threads := make(map[event.ID]*wire.Thread, len(page.Threads))
 	for _, v := range page.Threads {
 		thread := describeThread(v)
+		thread.Incomplete = thread.First == nil
 		thread.First = nil
 		threads[thread.Root] = thread
 	}

@@ -61,9 +61,10 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 		return nil, refusal(state.NotFound, "Message %s doesn't exist in this conversation.", f.Root)
 	}
 
-	s.addOlderReplies(ctx, views)
+	isPartial := s.addOlderReplies(ctx, views)
 	response := describeThread(views[0])
 	response.Re = f.ID
+	response.Incomplete = isPartial[0]
 	return response, nil
 }
 
@@ -140,6 +141,8 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 			response.Next = views[i-1].GetSortKey()
 			break
 		}
+
+		thread.Incomplete = isPartial[i]
 		if v.GetLastReply() != nil { // an older thread may turn out to have no replies
 			response.Threads = append(response.Threads, thread)
 		} else if isPartial[i] {

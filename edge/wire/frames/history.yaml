@@ -55,6 +55,12 @@ client:
         number: 3804
         type: eventId
         description: With `current`, return only the standing reactions to this message. Page backward with `before`.
+      - name: local_only
+        number: 4000
+        type: boolean
+        description: >-
+          Page backward through only what this region can read by itself. The page may have holes, and `more` says
+          nothing about the messages that are left out. Earlier servers ignore this field.
 
 server:
   - name: page

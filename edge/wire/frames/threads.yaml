@@ -58,6 +58,10 @@ server:
       - { name: unread, number: 10, type: count, description: 'The unread replies, if the user follows the thread.' }
       - { name: mentions, number: 11, type: count, description: The unread replies that name the user. }
       - { name: more, number: 12, type: boolean, description: There are more unread replies. At most 100 are counted. }
+      - name: incomplete
+        number: 4000
+        type: boolean
+        description: '`replies` and `participants` may leave out old replies, which only another region has.'
 
   - name: threads
     number: 1701

@@ -2661,7 +2661,10 @@ type History struct {
 	// With `current`, return the messages on both sides of this one, and itself unless it is left out.
 	Around *string `protobuf:"bytes,3803,opt,name=around,proto3,oneof" json:"around,omitempty"`
 	// With `current`, return only the standing reactions to this message. Page backward with `before`.
-	Reactions     *string `protobuf:"bytes,3804,opt,name=reactions,proto3,oneof" json:"reactions,omitempty"`
+	Reactions *string `protobuf:"bytes,3804,opt,name=reactions,proto3,oneof" json:"reactions,omitempty"`
+	// Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing
+	// about the messages that are left out. Earlier servers ignore this field.
+	LocalOnly     *bool `protobuf:"varint,4000,opt,name=local_only,json=localOnly,proto3,oneof" json:"local_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2778,6 +2781,13 @@ func (x *History) GetReactions() string {
 		return *x.Reactions
 	}
 	return ""
+}
+
+func (x *History) GetLocalOnly() bool {
+	if x != nil && x.LocalOnly != nil {
+		return *x.LocalOnly
+	}
+	return false
 }
 
 // Creates an invitation to a room.
@@ -8001,7 +8011,9 @@ type Thread struct {
 	// The unread replies that name the user.
 	Mentions *uint64 `protobuf:"varint,11,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
 	// There are more unread replies. At most 100 are counted.
-	More          *bool `protobuf:"varint,12,opt,name=more,proto3,oneof" json:"more,omitempty"`
+	More *bool `protobuf:"varint,12,opt,name=more,proto3,oneof" json:"more,omitempty"`
+	// `replies` and `participants` may leave out old replies, which only another region has.
+	Incomplete    *bool `protobuf:"varint,4000,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -8116,6 +8128,13 @@ func (x *Thread) GetMentions() uint64 {
 func (x *Thread) GetMore() bool {
 	if x != nil && x.More != nil {
 		return *x.More
+	}
+	return false
+}
+
+func (x *Thread) GetIncomplete() bool {
+	if x != nil && x.Incomplete != nil {
+		return *x.Incomplete
 	}
 	return false
 }
@@ -10280,7 +10299,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bOpenFile\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04file\x18\x03 \x01(\tR\x04file\"\xd2\x03\n" +
+	"\x04file\x18\x03 \x01(\tR\x04file\"\x86\x04\n" +
 	"\aHistory\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x1b\n" +
@@ -10293,7 +10312,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\troom_only\x18\xd9\x1d \x01(\bH\x06R\broomOnly\x88\x01\x01\x12\x1a\n" +
 	"\x05since\x18\xda\x1d \x01(\tH\aR\x05since\x88\x01\x01\x12\x1c\n" +
 	"\x06around\x18\xdb\x1d \x01(\tH\bR\x06around\x88\x01\x01\x12\"\n" +
-	"\treactions\x18\xdc\x1d \x01(\tH\tR\treactions\x88\x01\x01B\t\n" +
+	"\treactions\x18\xdc\x1d \x01(\tH\tR\treactions\x88\x01\x01\x12#\n" +
+	"\n" +
+	"local_only\x18\xa0\x1f \x01(\bH\n" +
+	"R\tlocalOnly\x88\x01\x01B\t\n" +
 	"\a_beforeB\b\n" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\t\n" +
@@ -10307,7 +10329,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_sinceB\t\n" +
 	"\a_aroundB\f\n" +
 	"\n" +
-	"_reactions\"y\n" +
+	"_reactionsB\r\n" +
+	"\v_local_only\"y\n" +
 	"\x06Invite\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x17\n" +
@@ -10903,7 +10926,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06Outage\x12\x14\n" +
 	"\x05convs\x18\x01 \x03(\tR\x05convs\"\n" +
 	"\n" +
-	"\bProgress\"\xf4\x03\n" +
+	"\bProgress\"\xa9\x04\n" +
 	"\x06Thread\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
@@ -10918,7 +10941,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06unread\x18\n" +
 	" \x01(\x04H\x06R\x06unread\x88\x01\x01\x12\x1f\n" +
 	"\bmentions\x18\v \x01(\x04H\aR\bmentions\x88\x01\x01\x12\x17\n" +
-	"\x04more\x18\f \x01(\bH\bR\x04more\x88\x01\x01B\x05\n" +
+	"\x04more\x18\f \x01(\bH\bR\x04more\x88\x01\x01\x12$\n" +
+	"\n" +
+	"incomplete\x18\xa0\x1f \x01(\bH\tR\n" +
+	"incomplete\x88\x01\x01B\x05\n" +
 	"\x03_reB\n" +
 	"\n" +
 	"\b_repliesB\b\n" +
@@ -10929,7 +10955,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05_readB\t\n" +
 	"\a_unreadB\v\n" +
 	"\t_mentionsB\a\n" +
-	"\x05_more\"\xa3\x01\n" +
+	"\x05_moreB\r\n" +
+	"\v_incomplete\"\xa3\x01\n" +
 	"\aThreads\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x122\n" +
 	"\athreads\x18\x02 \x03(\v2\x18.parley.client.v1.ThreadR\athreads\x12\x17\n" +

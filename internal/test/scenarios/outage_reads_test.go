@@ -8,6 +8,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
@@ -278,6 +279,111 @@ func TestSlowHistoryRegionOnlyShortensAPage(t *testing.T) {
 			page = r.read(wire.History{Thread: thread, Before: page.Events[0].ID()})
 			require.Contains(t, shownTexts(page), oldTexts[0])
 			require.False(t, page.More)
+		}
+	})
+}
+
+// localTexts pages with local_only from where the newest page ends, one message at a time.
+func (r *agedRoom) localTexts(isCurrent bool) (texts []string) {
+	page := r.read(wire.History{Current: isCurrent})
+	require.Equal(r.t, freshTexts, shownTexts(page))
+	for page.More {
+		page = r.read(wire.History{Current: isCurrent, LocalOnly: true, Before: page.Events[0].ID(), Limit: 1})
+		texts = append(shownTexts(page), texts...)
+	}
+	return texts
+}
+
+func TestLocalPagesReachLateMessagesBelowTheHistoryStart(t *testing.T) {
+	run(t, worldtest.Config{Configure: forbidDetours}, func(t *testing.T, w *world) {
+		r := &agedRoom{World: w.World, t: t, ann: w.Region("aa").SignIn("ann"), ben: w.Region("bb").SignIn("ben")}
+		cid := w.Region("cc").SignIn("cid")
+		r.id = r.ann.CreateRoom("tea", cid)
+		w.WaitLinked()
+
+		w.Isolate("cc")
+		cid.Say(r.id, "late")
+		cid.Say(r.id, "late too")
+		<-time.After(time.Second) // in virtual time, for later stamps
+		r.old = r.ann.Say(r.id, oldTexts[0])
+		require.NoError(t, r.ann.Add(t.Context(), r.id, "ben"))
+		r.ann.Say(r.id, "welcome")
+		r.ben.WaitFor(r.id, "welcome")
+		w.Heal()
+		r.ben.WaitFor(r.id, "late too")
+		r.writeFresh()
+
+		w.Isolate("bb")
+		require.Equal(t, []string{"late", "late too"}, r.localTexts(false))
+		require.Equal(t, []string{"late", "late too"}, r.localTexts(true))
+	})
+}
+
+func TestLocalPagesReachLateMessagesBehindTrimmedOnes(t *testing.T) {
+	server := storetest.Shared(t)
+	database := server.Database(t)
+	run(t, withShortKeep(database), func(t *testing.T, w *world) {
+		r := newAgedRoom(t, w.World)
+		r.waitUntilTrimmed()
+
+		w.Cut("aa", "bb")
+		r.ann.Say(r.id, "late")
+		deleted := r.ann.Say(r.id, "deleted")
+		<-time.After(time.Second) // in virtual time, for later stamps
+		r.old = r.ben.Say(r.id, "trimmed")
+		r.ben.Say(r.id, "trimmed too")
+		r.ben.Say(r.id, "welcome") // the last message is never trimmed
+		r.waitUntilTrimmed()
+		server.Refuse(t, database)
+		defer server.Accept(t, database)
+
+		w.Heal()
+		r.ben.WaitFor(r.id, "deleted")
+		_, err := r.ann.Send(t.Context(), wire.Send{Conv: r.id, Kind: event.KindDelete, Ref: deleted})
+		require.NoError(t, err)
+		w.WaitLinked()
+		r.writeFresh()
+		require.Equal(t, []string{"late"}, r.localTexts(false))
+		require.Equal(t, []string{"late"}, r.localTexts(true))
+	})
+}
+
+func TestThreadSaysWhenItsCountMayBeTooLow(t *testing.T) {
+	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+		r := newAgedRoom(t, w.World)
+		r.writeFresh()
+		requireIncomplete := func(want bool) {
+			thread, err := r.ben.Thread(t.Context(), r.id, r.old)
+			require.NoError(t, err)
+			require.Equal(t, want, thread.Incomplete)
+			require.Equal(t, want, r.read(wire.History{Thread: r.old}).Threads[0].Incomplete)
+		}
+
+		requireIncomplete(false)
+		require.False(t, r.read(wire.History{Current: true}).Threads[0].Incomplete)
+		w.Cut("aa", "bb")
+		requireIncomplete(true)
+	})
+}
+
+func TestMessagesAndChangesPassReadsThatWaitForASilentRegion(t *testing.T) {
+	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+		r := newAgedRoom(t, w.World)
+		w.Cut("aa", "bb")
+
+		results := make(chan error, 12)
+		for range cap(results) {
+			go func() {
+				_, err := r.ben.History(t.Context(), wire.History{Conv: r.id, Message: r.old})
+				results <- err
+			}()
+		}
+		synctest.Wait()
+
+		require.NoError(t, r.ben.Pin(t.Context(), r.id, r.ben.Say(r.id, "hello")))
+		require.Empty(t, results)
+		for range cap(results) {
+			requireOutOfReach(t, <-results)
 		}
 	})
 }

@@ -2,6 +2,7 @@ package simulation
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -16,16 +17,29 @@ func (r *run) checkReadable(ctx context.Context, s *session, name string, replic
 		all = append(all, s.violation(autonomous, what, "reads %s: %s", name, fmt.Sprintf(format, args...)))
 	}
 	mayHaveLosses := len(r.recoveries) > 0 || r.hasArisen(stakeLost) || r.hasArisen(stakeRolledBack)
-	recent := recentMessages(replica, r.database.isDown || mayHaveLosses)
+	onlyUntrimmed := r.database.isDown || mayHaveLosses
+	recent := recentMessages(replica, onlyUntrimmed)
 
 	for _, isCurrent := range []bool{false, true} {
-		events, err := s.pageBack(ctx, wire.History{Conv: replica.ID, Current: isCurrent, Limit: currentPageSize})
+		request := wire.History{Conv: replica.ID, Current: isCurrent, Limit: currentPageSize}
+		events, err := s.pageBack(ctx, request)
 		r.noteIf(err != nil && len(recent) > 0, stakeOutOfReach)
+
+		var local []*event.Event
+		var localErr error
+		if err != nil {
+			request.LocalOnly = true
+			if len(events) > 0 {
+				request.Before = events[0].ID()
+			}
+			local, localErr = s.pageBack(ctx, request)
+		}
 
 		for _, want := range recent {
 			isRead := func(e *event.Event) bool { return e.ID() == want.ID() && e.HasContent() }
-			if !slices.ContainsFunc(events, isRead) {
-				report("unreadable message", "no page has %s: %v", want.Key, err)
+			isInLocalPage := isBehindOld(replica, want, onlyUntrimmed) && slices.ContainsFunc(local, isRead)
+			if !slices.ContainsFunc(events, isRead) && !isInLocalPage {
+				report("unreadable message", "no page has %s: %v", want.Key, errors.Join(err, localErr))
 			}
 		}
 		if id := firstSkipped(events, replica.Head, err == nil); !isCurrent && !mayHaveLosses && !id.IsZero() {
@@ -41,18 +55,25 @@ func (r *run) checkReadable(ctx context.Context, s *session, name string, replic
 	return all
 }
 
-// recentMessages returns the standing messages that are later than the start of a replica. With onlyUntrimmed, they are
-// also later than all that its commit log has trimmed.
+// recentMessages returns the standing messages of a replica. With onlyUntrimmed, they are also later than all that its
+// commit log has trimmed of their origin.
 func recentMessages(replica *stored, onlyUntrimmed bool) (recent []*event.Event) {
+	isOld := make(map[string]bool) // by origin
 	for _, e := range slices.Backward(replica.events) {
-		if (e.Stored && onlyUntrimmed) || e.Stamp.Compare(replica.HistoryStartStamp) <= 0 {
-			break
+		if e.Stored && onlyUntrimmed {
+			isOld[e.Origin] = true
 		}
-		if e.Kind == event.KindMessage && !e.IsDeleted() {
+		if !isOld[e.Origin] && e.Kind == event.KindMessage && !e.IsDeleted() {
 			recent = append(recent, e)
 		}
 	}
 	return recent
+}
+
+// isBehindOld reports whether a page without holes may end before it gets to a recent message.
+func isBehindOld(replica *stored, message *event.Event, onlyUntrimmed bool) bool {
+	blocks := func(e *event.Event) bool { return e.Stored && onlyUntrimmed && event.Order(e, message) > 0 }
+	return message.Stamp.Compare(replica.HistoryStartStamp) <= 0 || slices.ContainsFunc(replica.events, blocks)
 }
 
 // pageBack returns the events from the newest page back to the beginning, or to the first error. Like a released
