@@ -55,13 +55,17 @@ func (m *model) fetchNearby() tea.Cmd {
 	if c.scroll.awaitsBacklog {
 		return m.fetchBacklog(c)
 	}
+
+	lines, height := m.lines(c), m.conversationHeight()
+	top := c.scroll.top(lines, height)
+	if cmd := m.fetchLocal(c, top < height); cmd != nil {
+		return cmd
+	}
 	if !c.hasNewestPage {
 		return m.fetchEarlier(c)
 	}
-	lines, height := m.lines(c), m.conversationHeight()
-	top := c.scroll.top(lines, height)
-	isNearBoundary := top-height < c.layout.boundary && c.layout.boundary < top+2*height
 
+	isNearBoundary := top-height < c.layout.boundary && c.layout.boundary < top+2*height
 	var cmd tea.Cmd // stays nil while an unavailable page waits for its retry
 	if (top < height || isNearBoundary) && !c.hasFirstPage {
 		cmd = m.fetchEarlier(c)

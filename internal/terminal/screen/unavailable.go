@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -18,7 +19,7 @@ import (
 
 const (
 	// maxRetries is how many requests for unavailable pages run at a time. Each can hold one of the session's 8 request
-	// slots for slowestFailure, and messages wait when all are taken.
+	// slots for slowestFailure, and other reads wait when all are taken.
 	maxRetries = 2
 	// slowestFailure is how long a server waits for a silent region or database.
 	slowestFailure = 10 * time.Second
@@ -43,6 +44,9 @@ type missingPage struct {
 	delays    *retry.Delays
 	isWaiting bool // for a response, or for the next attempt
 	hasFailed bool // a retry has failed, so the source isn't merely slow
+
+	oldestLocal   event.ID // where the pages of fetchLocal continue
+	isLocalPaused bool     // such a page is being loaded, or there are no more
 }
 
 func isUnavailable(err error) bool { return errors.Is(err, &wire.Error{Code: wire.CodeUnavailable}) }
@@ -104,6 +108,41 @@ func (m *model) retryMissing(c *conversation, kind pageKind, f wire.History, tak
 					missing.isWaiting = false // Update fetches again
 					return nil
 				})
+			}
+			return nil
+		}
+	})
+}
+
+// fetchLocal fetches a page of the messages that the region has beyond an unavailable earlier page. Those arrived late,
+// which takes several origins. After the first page, it waits until the user is near the top.
+func (m *model) fetchLocal(c *conversation, isNearTop bool) tea.Cmd {
+	missing := c.missing[earlierPage]
+	if missing == nil || missing.isLocalPaused || len(c.head) < 2 {
+		return nil
+	}
+	if !missing.oldestLocal.IsZero() && !isNearTop {
+		return nil
+	}
+
+	missing.isLocalPaused = true
+	f := wire.History{Conv: c.conv, Before: cmp.Or(missing.oldestLocal, c.oldest), Current: true, LocalOnly: true}
+	f.Limit = wire.DefaultPage
+	return m.request(func(ctx context.Context) answerMsg {
+		page, err := m.client.History(ctx, f)
+		return func(m *model) tea.Cmd {
+			if err != nil {
+				return after(longestRetry, func(*model) tea.Cmd {
+					missing.isLocalPaused = false
+					return nil
+				})
+			}
+
+			if c.missing[earlierPage] == missing && len(page.Events) > 0 {
+				missing.oldestLocal = page.Events[0].ID()
+				missing.isLocalPaused = !page.More
+				c.addPaged(page.Events)
+				m.learnFromPage(page)
 			}
 			return nil
 		}

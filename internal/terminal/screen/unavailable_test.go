@@ -99,6 +99,36 @@ func TestScrollingBackToUnavailableMessagesSaysSo(t *testing.T) {
 	})
 }
 
+// lateOutage is an outage in which the region still has an event that sorts before all others.
+type lateOutage struct {
+	*outage
+	late *event.Event
+}
+
+func (o lateOutage) History(ctx context.Context, h wire.History) (*wire.Page, error) {
+	if h.LocalOnly {
+		return &wire.Page{Conv: h.Conv, Current: true, Events: []*event.Event{o.late}}, nil
+	}
+	return o.outage.History(ctx, h)
+}
+
+func TestLateMessageIsShownAboveUnavailableOnes(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		late := written("us-east", 1, 1, 1)[0]
+		late.Text = "arrived late"
+		p.store(late)
+		p.store(written("eu-west", 1, 6, 10)...)
+		o := p.beginOutage(4)
+		p.look(func(m *model) { m.client = lateOutage{o, late} })
+		p.joinAt(cursor(1, 6), cursor(1, 6))
+		require.Regexp(t, `(?s)arrived late.*Some messages are temporarily unavailable.*says 5`, p.screen())
+
+		o.end()
+		require.Regexp(t, `(?s)arrived late.*says 1.*says 6`, p.screen())
+		require.Equal(t, 1, strings.Count(p.screen(), "arrived late"))
+	})
+}
+
 func TestEndDoesNotSkipTheUnavailableRestOfABacklog(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.joinBacklog()
