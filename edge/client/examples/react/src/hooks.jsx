@@ -86,6 +86,7 @@ export function useMessages(client, conv, head) {
   const [isIncomplete, setIncomplete] = useState(false);
   useEffect(() => {
     const events = new Map(); // by ID, because an event can arrive early, in order, and in a page
+    const newest = { t: 'history', conv, current: true, room_only: true, limit: LATEST_MESSAGES };
     let upto = Cursor.parse(firstHead); // pages leave out events, such as replies in threads
     let history = 'loading'; // or 'unavailable', or 'loaded'
     let isStalled = false; // the client waits for missed events that are unavailable
@@ -106,24 +107,34 @@ export function useMessages(client, conv, head) {
       markRead();
     }
 
-    function onUnavailable() {
+    function showPage(page) {
+      const names = Object.fromEntries((page.authors ?? []).map(({ user, name }) => [user, name]));
+      setAuthors((known) => ({ ...known, ...names }));
+      show(page.events);
+    }
+
+    // Messages that arrived late can sort behind the unavailable one, so ask for all that the region has.
+    async function onUnavailable() {
+      if (history === 'unavailable') return;
       history = 'unavailable';
       show();
+      const page = await read(client, { ...newest, local_only: true }, { signal: loading.signal });
+      if (page) showPage(page);
     }
 
     // In an outage, a page ends at the first unavailable message. The next request waits for the rest.
     async function load() {
       loading?.abort();
       loading = new AbortController();
-      const frame = { t: 'history', conv, current: true, room_only: true, limit: LATEST_MESSAGES };
+      history = 'loading';
+      const frame = { ...newest };
       do {
         const page = await read(client, frame, { signal: loading.signal, onUnavailable });
         if (!page) return;
 
-        const names = Object.fromEntries((page.authors ?? []).map(({ user, name }) => [user, name]));
-        setAuthors((known) => ({ ...known, ...names }));
-        history = page.older_unavailable ? 'unavailable' : 'loaded';
-        show(page.events);
+        if (page.older_unavailable) onUnavailable();
+        else history = 'loaded';
+        showPage(page);
         frame.before = page.older_unavailable && idOf(page.events[0]);
       } while (frame.before);
     }
