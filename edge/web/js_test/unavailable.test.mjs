@@ -8,7 +8,7 @@ import { itemsOf } from '../static/js/state/items.mjs';
 import { loadReactions, retryReactions } from '../static/js/state/reactions.mjs';
 import { Thread } from '../static/js/state/replies.mjs';
 import { Retry } from '../static/js/state/retries.mjs';
-import { CONV, conversation, event, settle, Tab, US } from './fake.mjs';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
 
 const UNAVAILABLE = { t: 'error', code: 'unavailable', message: 'down', retry_ms: 500 }; // as from a released server
 const CUT = { more: true, older_unavailable: true };
@@ -95,6 +95,44 @@ test('a short page is shown, stored as a part, and continued', async () => {
   await retried(t, load, 'history', UNAVAILABLE);
   assert.equal((await retried(t, load, 'history', pageOf([1, 2]))).before, id(3));
   assert.deepEqual([seqs(t.conv.log.events), t.conv.log.lacksOlder], [[1, 2, 3, 4], false]);
+});
+
+test('late messages behind an unavailable one are shown and kept current, but not stored', async () => {
+  const head = `${EU}:2,${US}:4`;
+  const t = await Tab.start({ conversations: [conversation({ kind: 'room', head, read: head })], heartbeat_ms: 1e9 });
+  t.client.select(CONV);
+  await answer(t, 'history', pageOf([4], CUT));
+
+  const late = [1, 2].map((seq) => event(EU, seq, seq));
+  const load = () => t.client.pages.load(t.conv);
+  const shown = () => itemsOf(t.conv.unexpired, String).filter(({ deleted }) => !deleted).map((item) => item.id);
+  for (const [i, before] of [[1, id(4)], [0, `${EU}/2`]]) {
+    load();
+    const request = await answer(t, 'history', page([late[i]], { more: i > 0 }));
+    assert.deepEqual([request.local_only, request.before], [true, before]);
+  }
+  assert.deepEqual(shown(), [`${EU}/1`, `${EU}/2`, id(4)]);
+  assert.deepEqual(seqs(t.conv.record(100).events), [4]);
+
+  await t.socket.frame(event(EU, 3, 3, { kind: 'delete', ref: `${EU}/1` }));
+  assert.deepEqual(shown(), [`${EU}/2`, id(4)]);
+
+  const request = await retried(t, load, 'history', page([late[1], message(3)]));
+  assert.deepEqual([request.local_only, request.before], [undefined, id(4)]);
+  assert.deepEqual(shown(), [`${EU}/2`, id(3), id(4)]);
+});
+
+test('a thread’s incomplete count doesn’t replace its summary', async () => {
+  const t = await open(1);
+  await answer(t, 'history', page([message(1, { replies: 5, isInDoubt: true })]));
+  const thread = { t: 'thread', conv: CONV, root: id(1) };
+  t.client.threads.load(t.conv, id(1));
+  await answer(t, 'thread', { ...thread, replies: 1, incomplete: true });
+  assert.equal(t.conv.log.events[0].replies, 5);
+
+  await t.time.pass(LONGEST_WAIT + 1000);
+  await answer(t, 'thread', { ...thread, replies: 6 });
+  assert.equal(t.conv.log.events[0].replies, 6);
 });
 
 test('after a blocked resume without a newest page, live messages stay, but aren’t stored or read', async () => {

@@ -136,6 +136,7 @@ export class Conversation {
     const emptied = (event) => (isGone(event) ? { ...event, ...NO_CONTENT } : event);
     log.events = log.events.map(emptied);
     log.changes = log.changes.map(emptied);
+    log.local.events = log.local.events.filter((event) => !isGone(event));
     for (const event of log.events) {
       const last = event.summary?.last ?? event.counted;
       if (last && this.hasExpired(last)) Object.assign(event, { summary: undefined, lacksReplies: false });
@@ -154,7 +155,7 @@ export class Conversation {
   /** The held events that are shown. An expired message stays, as a deleted one, if only it leads to its replies. */
   get unexpired() {
     const isShown = (event) => !this.hasExpired(event) || (event.lacksReplies && repliesTo(event) > 0);
-    return this.expiredBefore ? this.log.events.filter(isShown) : this.log.events;
+    return this.log.local.addTo(this.expiredBefore ? this.log.events.filter(isShown) : this.log.events);
   }
 
   // updateLast updates the event that the list shows: a later one takes its place, and edits and deletions change it.

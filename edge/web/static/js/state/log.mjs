@@ -11,6 +11,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf } from '../../../../client/js/order.mjs';
+import { LocalPages } from './local_pages.mjs';
 import { Retry } from './retries.mjs';
 
 export { compare, idOf };
@@ -44,6 +45,8 @@ export class Log {
   older = new Retry();
   /** The retry of the page after them. */
   newer = new Retry();
+  /** What is available beyond the older events, while those aren't. */
+  local = new LocalPages(this);
 
   // A log begins after head, with no events: they are paged when somebody looks.
   constructor(head) {
@@ -75,6 +78,7 @@ export class Log {
   #resetRetries() {
     this.older = new Retry();
     this.newer = new Retry();
+    this.local = new LocalPages(this);
   }
 
   // deliver takes an event of the live stream. False means that one before it never came:
@@ -133,6 +137,7 @@ export class Log {
   // put shows an event at its place, without a word on what was delivered.
   put(event) {
     for (const crossed of this.#crossings) crossed.push(event);
+    if (this.lacksOlder && this.loaded && compare(event, this.events[0]) < 0) this.local.events.push(event);
     this.#place(event);
   }
 
@@ -184,6 +189,7 @@ export class Log {
     const entries = entriesOf({ events, current });
     for (const event of entries) this.#noteDup(event);
     this.late = [];
+    this.local = new LocalPages(this);
     this.events = this.loaded ? entries.concat(this.events) : entries;
     this.loaded = true;
     this.more = more && entries.length > 0;

@@ -29,6 +29,7 @@ export class Pages {
     const { client } = this;
     const { log } = c;
     if (c.loading || !c.member || client.connection.state !== 'online' || (log.loaded && !log.more)) return;
+    log.local.load(client, c, { t: 'history', conv: c.id, ...CURRENT, limit: FURTHER }, (page) => this.#onPage(c, page));
     await this.#extend(c, 'older', (isWanted) => this.#loadOlder(c, isWanted));
   }
 

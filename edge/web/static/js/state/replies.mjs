@@ -90,8 +90,12 @@ export class Thread {
 
   /** Asks again for the replies that were unavailable, if that is due. */
   retryMissing() {
-    if (this.log.lacksOlder) this.load();
-    if (this.log.lacksNewer) this.next();
+    const { client, c, log } = this;
+    if (log.lacksOlder) {
+      log.local.load(client, c, this.#frameFor({}), (page) => client.profiles.noteAuthors(page));
+      this.load();
+    }
+    if (log.lacksNewer) this.next();
   }
 
   /** @param {string} id of a reply that the user wants to see, and that is unavailable */
@@ -190,7 +194,7 @@ export class Thread {
   get shown() {
     const { log, id } = this;
     const first = log.lacksOlder ? log.late.filter((event) => idOf(event) === id || isChange(event)) : [];
-    return first.concat(log.events);
+    return log.local.addTo(first.concat(log.events));
   }
 
   get mark() {

@@ -257,6 +257,10 @@ export class Threads {
 
         const first = log.events.find((event) => event.isInDoubt && idOf(event) === root);
         if (!first) return;
+        if (thread.incomplete) { // the summary stays in doubt, rather than lose its old replies
+          client.after(() => this.sync(c, root), RETRY_AFTER);
+          return;
+        }
         replaceSummary(first, thread);
         for (const event of crossed) if (rootOf(event) === root) this.summarize(c, event);
       });

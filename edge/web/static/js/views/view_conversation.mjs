@@ -349,6 +349,7 @@ export class ConversationView {
     const again = h('button', { class: 'link', type: 'button', onclick: () => this.client.pages.load(c) }, 'Retry');
     if (c.error) this.edge.replaceChildren(`Couldn’t load messages. ${c.error} `, again);
     else if (!c.member) setText(this.edge, 'You’re no longer a member. You can read these messages until you close or reload the page.');
+    else if (c.log.local.isShown) setText(this.edge, unavailable('Some messages'));
     else if (c.log.lacksOlder) setText(this.edge, unavailable(this.items.length > 0 ? 'Older messages' : 'Messages'));
     else if (!c.log.loaded) setText(this.edge, this.client.connection.state === 'online' ? 'Loading…' : 'Messages will load when you’re back online.');
     else if (c.log.more && c.log.skipped >= MAX_SKIPPED) this.#offerOlder();
