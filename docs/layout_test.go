@@ -36,6 +36,9 @@ var layers = [][]string{
 	{"internal/test/programtest", "internal/text", "internal/util", "region/event"},
 }
 
+// withoutInlining is the flag of make test, so that go list reuses its build.
+const withoutInlining = "-gcflags=" + module + "...=-l"
+
 // goPackage is a package of this module, with paths relative to the module's root.
 type goPackage struct {
 	ImportPath, Name          string
@@ -185,7 +188,6 @@ func TestEveryPackageIsListed(t *testing.T) {
 // A node reaches almost all of our types, so it shows whether any of them exposes Pebble's.
 func TestOnlyPackagesThatStoreDataCompilePebblesGenerics(t *testing.T) {
 	compilesGenerics := func(pkg string) bool {
-		withoutInlining := "-gcflags=" + module + "...=-l" // as in make test, whose build this reuses
 		name, err := exec.Command("go", "list", withoutInlining, "-export", "-f={{.Export}}", module+pkg).Output()
 		require.NoError(t, err)
 		compiled, err := os.ReadFile(strings.TrimSpace(string(name)))
