@@ -171,7 +171,7 @@ check-plans: ## check how much each SQL statement reads in PostgreSQL tables of 
 	$(SLOW) check-plans
 
 .PHONY: check-simulation
-check-simulation: ## test whole regions with PostgreSQL in real time, also while it hangs
+check-simulation: ## test whole regions in outages, and with PostgreSQL in real time, also while it hangs
 	$(SLOW) check-simulation
 
 # NEW_SEEDS=1 starts from random seeds instead of those in the patches, and saves the ones that find the bugs.
