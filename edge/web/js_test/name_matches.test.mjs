@@ -29,3 +29,14 @@ for (const [what, name, directory, users, message] of [
     assert.deepEqual(t.socket.take('create'), [], 'only the user picks');
   });
 }
+
+test('a name of several words matches the fellow members who have all of them', async () => {
+  const t = await Tab.start();
+  await t.open();
+  t.conv.listed = [{ user: 'bob' }, { user: 'cd' }];
+  t.client.profiles.known.set('bob', { name: 'Bob Diaz' }).set('cd', { name: 'Carol M. Díaz' });
+
+  const matches = nameMatches(t.client, { reason: 'name', message: 'Can\'t look up "Carol Diaz".' }, ['Carol Diaz']);
+  await t.socket.answer('find', found());
+  assert.deepEqual((await matches).people.map(({ user }) => user), ['cd']);
+});

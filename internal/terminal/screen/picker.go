@@ -82,9 +82,13 @@ func (m *model) usersMatching(name string, found []wire.Profile) (users []string
 	for _, x := range found {
 		users = append(users, x.User)
 	}
+
+	words := strings.Fields(fold.Text(name))
 	for user := range m.people.wantedAt {
 		x := m.people.profiles[user]
-		if !x.IsDeactivated && strings.Contains(fold.Text(user+"\n"+x.Name), fold.Text(name)) {
+		names := fold.Text(user + " " + x.Name)
+		isMissing := func(word string) bool { return !strings.Contains(names, word) }
+		if !x.IsDeactivated && !slices.ContainsFunc(words, isMissing) {
 			users = append(users, user)
 		}
 	}

@@ -32,14 +32,16 @@ export async function nameMatches(client, { reason, message }, names) {
 }
 
 /**
- * Returns the loaded members of the user's conversations whose username, or a word of whose name, starts with a text.
+ * Returns the loaded members of the user's conversations who match a text: each of its words starts their username or
+ * a word of their name.
  * @param {Client} client
  * @param {string} text
  * @returns {Person[]}
  */
 function membersLike(client, text) {
-  const matches = (/** @type {string} */ word) => fold(word).startsWith(fold(text));
+  const typed = fold(text).split(/\s+/);
+  const matches = (/** @type {string[]} */ words) => typed.every((part) => words.some((word) => word.startsWith(part)));
   const users = new Set(client.list().flatMap((c) => c.listed).map(({ user }) => user));
   return [...users].map((user) => ({ user, ...client.profiles.known.get(user) }))
-    .filter(({ user, name = '', deactivated }) => !deactivated && [user, ...name.split(' ')].some(matches));
+    .filter(({ user, name = '', deactivated }) => !deactivated && matches(fold(`${user} ${name}`).split(/\s+/)));
 }
