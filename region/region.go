@@ -138,6 +138,7 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	var running sync.WaitGroup
 	running.Go(func() { r.Failovers.Decide(ctx, b.StandbyAfter, b.Jobs.Leadership, b.Jobs.Logger) })
 	running.Go(func() { r.Standby.Prepare(ctx, b.Jobs) })
+	running.Go(func() { r.Homes.LearnHomes(ctx, b.Jobs) })
 	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Jobs) })
 	running.Go(func() { r.Logins.SettleReservations(ctx, b.Jobs) })
 	running.Go(func() { r.SignUp.Run(ctx, b.Jobs) })

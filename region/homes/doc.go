@@ -21,7 +21,8 @@
 //
 // A user's home is the region that their token names, or else the region where they first sign in. Two regions may see
 // that first sign-in at the same time, so the first region by name assigns the home for all (sign_in.go). Nothing waits
-// for a region that has been silent for standby_after.
+// for a region that has been silent for standby_after. The other regions learn the home together with the user's
+// profile (first_homes.go).
 //
 // # Moves and standbys
 //
@@ -36,7 +37,7 @@
 //
 // # Ownership
 //
-// Homes and Moves have no state outside the commit log. Standby caches its progress, and Failovers the latest
-// decisions, which Failovers.Watch refreshes. The only lock is never held during a call. The methods that do
-// background work block until their context is done and their goroutines have returned.
+// Moves has no state outside the commit log. Homes remembers which shards may lack homes. Standby caches its progress,
+// and Failovers the latest decisions, which Failovers.Watch refreshes. The only lock is never held during a call. The
+// methods that do background work block until their context is done and their goroutines have returned.
 package homes

@@ -2,6 +2,7 @@ package homes
 
 import (
 	"context"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -41,7 +42,15 @@ func New(
 	moves := &Moves{local: l, zones: z, invitations: invitations, history: h}
 	standby := &Standby{local: l, moves: moves}
 	failovers := &Failovers{local: l, standby: standby}
-	return &Homes{local: l, moves: moves, standby: standby, failovers: failovers, signUp: s}, moves, standby, failovers
+	homes := &Homes{
+		local:        l,
+		moves:        moves,
+		standby:      standby,
+		failovers:    failovers,
+		signUp:       s,
+		mayLackHomes: make([]atomic.Bool, len(shards)),
+	}
+	return homes, moves, standby, failovers
 }
 
 // local is the region in which the parts of this package run.

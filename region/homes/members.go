@@ -5,17 +5,14 @@ import (
 	"fmt"
 	"time"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// UnconfirmedError means that only a region that didn't answer may know a username.
+// UnconfirmedError means that a name may belong to a user whom only a silent region knows.
 type UnconfirmedError struct {
 	Name string
 	Err  error // why the region didn't answer
@@ -27,20 +24,15 @@ func (e *UnconfirmedError) Unwrap() error { return e.Err }
 // ResolveMembers returns users as members, with their home regions. If a user is unknown, the error is a Refusal.
 func (h *Homes) ResolveMembers(ctx context.Context, users []string, role string) ([]event.Member, error) {
 	members := make([]event.Member, len(users))
-	group, ctx := errgroup.WithContext(ctx)
-	group.SetLimit(maxHomeLookups)
-	for i, user := range users {
-		group.Go(func() error {
-			home, err := h.Find(ctx, user)
-			if err == nil && home == "" {
-				err = &state.Refusal{Code: state.NotFound, Message: fmt.Sprintf("user %s is not registered", user)}
-			}
-			members[i] = event.Member{User: user, Home: home, Role: role}
-			return err
-		})
-	}
-
-	return members, group.Wait()
+	err := forUsers(ctx, users, func(ctx context.Context, i int, user string) error {
+		home, err := h.Find(ctx, user)
+		if err == nil && home == "" {
+			err = &state.Refusal{Code: state.NotFound, Message: fmt.Sprintf("user %s is not registered", user)}
+		}
+		members[i] = event.Member{User: user, Home: home, Role: role}
+		return err
+	})
+	return members, err
 }
 
 // maxHomeLookups bounds parallel lookups of homes.
@@ -54,17 +46,33 @@ func (h *Homes) Find(ctx context.Context, user string) (string, error) {
 		return home, err
 	}
 
-	asking, cancel := progress.WithTimeout(ctx, h.findTimeout())
+	home, err = h.askForHome(ctx, user, h.failovers.Lost())
+	if err != nil || home == "" {
+		return "", err
+	}
+	return h.RegisterAt(ctx, user, home)
+}
+
+// CheckReachable returns an UnconfirmedError for a display name, unless all regions that Find would ask respond. The
+// name must not be a valid username. It takes one round trip, because a link notices silence only after seconds.
+func (h *Homes) CheckReachable(ctx context.Context, name string) error {
+	if h.remote == nil {
+		return nil
+	}
+	_, err := h.askForHome(ctx, name, h.failovers.Lost()) // no region knows such a user, so each has to respond
+	return err
+}
+
+// askForHome is Remote.Home with a short timeout. Its error is an UnconfirmedError.
+func (h *Homes) askForHome(ctx context.Context, user string, lost map[string]string) (string, error) {
+	ctx, cancel := progress.WithTimeout(ctx, h.findTimeout())
 	defer cancel()
-	home, err = h.remote.Home(asking, user, h.failovers.Lost())
+
+	home, err := h.remote.Home(ctx, user, lost)
 	if err != nil {
 		return "", &UnconfirmedError{Name: user, Err: err}
 	}
-
-	if home == "" {
-		return "", nil
-	}
-	return h.RegisterAt(ctx, user, home)
+	return home, nil
 }
 
 // findTimeout returns how long Find waits for other regions. A slow link gets enough time to connect first.
@@ -87,11 +95,7 @@ func (h *Homes) KnownHome(ctx context.Context, user string) (string, error) {
 		return home, err
 	}
 
-	home = h.homeAsMember(ctx, user)
-	if home == "" {
-		return "", nil
-	}
-	return h.recordHome(ctx, &logpb.UserHome{User: user, Home: home, Existing: true})
+	return h.recordRemoteHome(ctx, user, h.homeAsMember(ctx, user))
 }
 
 // membershipTimeout bounds how long a shard without a leader delays a lookup that other regions can answer too.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -27,6 +28,8 @@ type Homes struct {
 	standby   *Standby
 	failovers *Failovers
 	signUp    *signup.Agreement
+
+	mayLackHomes []atomic.Bool // by shard: see RecheckHomes
 }
 
 // Home returns a user's home region, or "" if no region knows the user. It stores a home that another region returns.

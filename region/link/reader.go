@@ -296,8 +296,12 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 	}
 	for {
 		refusal, err := r.writeItems(ctx, rows, rows.GetUpto(), r.withoutSkipped(rows.GetItems()))
-		if err != nil || refusal == nil {
+		if err != nil {
+			r.region.Homes.RecheckHomes(r.shard) // the rows may have been written
 			return err
+		}
+		if refusal == nil {
+			break
 		}
 		if refusal.Code != state.MissingEvents {
 			return refusal // the position has changed: read it again
@@ -306,6 +310,12 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 			return fmt.Errorf("fetch missing events of %s: %w", refusal.Conv, err)
 		}
 	}
+
+	// The homes come last, because a new account's name is reserved until its rows are written.
+	if users := listedUsers(rows.GetItems()); len(users) > 0 {
+		r.region.Homes.AcceptHomes(ctx, r.shard, users, rows.GetHomes())
+	}
+	return nil
 }
 
 // maxMembersAtOnce bounds how many members the items of one log entry name, unless a single item names more. The shard

@@ -177,6 +177,9 @@ func (r *reader) writeReconciled(
 	}
 
 	result, err := r.localShard().Replicate(ctx, batch)
+	if len(listedUsers(items)) > 0 {
+		r.region.Homes.RecheckHomes(r.shard)
+	}
 	if err == nil && result.Refusal != nil {
 		return result.Refusal
 	}

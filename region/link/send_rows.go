@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -48,11 +49,26 @@ func (s *Service) sendBatch(
 		if rows.Items, err = s.itemsFor(ctx, q, rows.Items); err != nil {
 			return toStatus(err)
 		}
+		if users := listedUsers(rows.Items); len(users) > 0 {
+			rows.Homes = s.region.Homes.RecordedHomes(ctx, users)
+		}
 		if err := stream.Send(rows); err != nil || len(rest) == 0 {
 			return err
 		}
 		after = rows.Upto
 	}
+}
+
+// listedUsers returns the users whose profiles are among the items, except erased ones.
+func listedUsers(items []*logpb.ReplicationItem) (users []string) {
+	for _, item := range items {
+		if x := item.GetEnvelope().GetProfile(); len(x.GetWords()) > 0 {
+			users = append(users, x.GetUser())
+		}
+	}
+
+	slices.Sort(users)
+	return slices.Compact(users)
 }
 
 // appendItems appends what another region needs from a row.

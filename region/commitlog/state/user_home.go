@@ -125,6 +125,30 @@ func (r Reader) UserHomes(afterUser string, limit int) (all []*logpb.UserHome, e
 	return all, err
 }
 
+// UsersWithoutHome reads up to limit profiles after afterUser, and returns the users whose home is unknown, unless they
+// were erased. last is the afterUser of the next page, or "" at the end.
+func (r Reader) UsersWithoutHome(afterUser string, limit int) (users []string, last string, err error) {
+	read := 0
+	err = r.scanAfter(tableProfile, afterUser, func(_, value []byte) (bool, error) {
+		var x logpb.Profile
+		if err := x.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+
+		hasHome, err := r.has(userHomeKey(x.GetUser()))
+		if !hasHome && len(x.GetWords()) > 0 {
+			users = append(users, x.GetUser())
+		}
+
+		read++
+		if read == limit {
+			last = x.GetUser()
+		}
+		return read < limit, err
+	})
+	return users, last, err
+}
+
 // Home returns a user's home region, or "" for an unknown user.
 func (r Reader) Home(user string) (string, error) {
 	var p logpb.UserHome

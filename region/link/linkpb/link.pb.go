@@ -449,6 +449,7 @@ type Rows struct {
 	Upto          uint64                   `protobuf:"varint,4,opt,name=upto,proto3" json:"upto,omitempty"`
 	Clock         *ClockSample             `protobuf:"bytes,30,opt,name=clock,proto3" json:"clock,omitempty"`       // in the first one
 	Tenure        uint64                   `protobuf:"fixed64,3300,opt,name=tenure,proto3" json:"tenure,omitempty"` // in which the log had reached upto
+	Homes         []*logpb.UserHome        `protobuf:"bytes,4100,rep,name=homes,proto3" json:"homes,omitempty"`     // of the users whose profiles are among the items, as far as known
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -523,6 +524,13 @@ func (x *Rows) GetTenure() uint64 {
 		return x.Tenure
 	}
 	return 0
+}
+
+func (x *Rows) GetHomes() []*logpb.UserHome {
+	if x != nil {
+		return x.Homes
+	}
+	return nil
 }
 
 // ClockSample has a node's clock readings at the arrival of a request and at its answer, in microseconds since 1970.
@@ -2277,14 +2285,15 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x121\n" +
 	"\x04read\x18\xe4\x19 \x03(\v2\x1c.parley.log.v1.PositionCheckR\x04read\x12\x15\n" +
 	"\x05ahead\x18\xbc\x1e \x01(\bR\x05ahead\x12\x1a\n" +
-	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop\"\xca\x01\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop\"\xfa\x01\n" +
 	"\x04Rows\x12\x16\n" +
 	"\x06origin\x18\x01 \x01(\tR\x06origin\x124\n" +
 	"\x05items\x18\x02 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x14\n" +
 	"\x05after\x18\x03 \x01(\x04R\x05after\x12\x12\n" +
 	"\x04upto\x18\x04 \x01(\x04R\x04upto\x121\n" +
 	"\x05clock\x18\x1e \x01(\v2\x1b.parley.link.v1.ClockSampleR\x05clock\x12\x17\n" +
-	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\"g\n" +
+	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x12.\n" +
+	"\x05homes\x18\x84  \x03(\v2\x17.parley.log.v1.UserHomeR\x05homes\"g\n" +
 	"\vClockSample\x12\x12\n" +
 	"\x04node\x18\x01 \x01(\tR\x04node\x12\x14\n" +
 	"\x05asked\x18\x02 \x01(\x03R\x05asked\x12\x1a\n" +
@@ -2507,13 +2516,13 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.Invitation)(nil),           // 31: parley.log.v1.Invitation
 	(*logpb.PositionCheck)(nil),        // 32: parley.log.v1.PositionCheck
 	(*logpb.ReplicationItem)(nil),      // 33: parley.log.v1.ReplicationItem
-	(*logpb.Pos)(nil),                  // 34: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 35: parley.log.v1.Failover
-	(*logpb.Rollback)(nil),             // 36: parley.log.v1.Rollback
-	(*logpb.Event)(nil),                // 37: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 38: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 39: parley.log.v1.Changes
-	(*logpb.UserHome)(nil),             // 40: parley.log.v1.UserHome
+	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
+	(*logpb.Pos)(nil),                  // 35: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 36: parley.log.v1.Failover
+	(*logpb.Rollback)(nil),             // 37: parley.log.v1.Rollback
+	(*logpb.Event)(nil),                // 38: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 39: parley.log.v1.ThreadView
+	(*logpb.Changes)(nil),              // 40: parley.log.v1.Changes
 	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
 	(*logpb.LoginRequest)(nil),         // 42: parley.log.v1.LoginRequest
 	(*logpb.SignUpRequest)(nil),        // 43: parley.log.v1.SignUpRequest
@@ -2538,77 +2547,78 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	32, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
 	33, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
 	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	33, // 5: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	34, // 6: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
-	7,  // 7: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	35, // 8: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	15, // 9: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	36, // 10: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
-	14, // 11: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
-	34, // 12: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	34, // 13: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	34, // 14: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	34, // 15: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	34, // 16: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	34, // 17: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	37, // 18: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	38, // 19: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	39, // 20: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	40, // 21: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	27, // 22: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	34, // 23: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	29, // 24: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 25: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 26: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 27: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 28: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	16, // 29: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	41, // 30: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	42, // 31: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	43, // 32: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	18, // 33: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	20, // 34: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	25, // 35: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	21, // 36: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	23, // 37: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 38: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	44, // 39: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	45, // 40: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 41: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 42: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	46, // 43: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	31, // 44: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	47, // 45: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	48, // 46: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	28, // 47: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 48: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 49: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 50: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 51: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	17, // 52: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	49, // 53: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	50, // 54: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	51, // 55: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	19, // 56: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	52, // 57: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	26, // 58: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	22, // 59: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	24, // 60: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 61: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	53, // 62: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 63: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	54, // 64: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	54, // 65: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	55, // 66: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 67: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	56, // 68: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	57, // 69: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	28, // 70: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	48, // [48:71] is the sub-list for method output_type
-	25, // [25:48] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	34, // 5: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
+	33, // 6: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	35, // 7: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	7,  // 8: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	36, // 9: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	15, // 10: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	37, // 11: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
+	14, // 12: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
+	35, // 13: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	35, // 14: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	35, // 15: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	35, // 16: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	35, // 17: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	35, // 18: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	38, // 19: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	39, // 20: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	40, // 21: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	34, // 22: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	27, // 23: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	35, // 24: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	29, // 25: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 26: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 27: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 28: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 29: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	16, // 30: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	41, // 31: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	42, // 32: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	43, // 33: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	18, // 34: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	20, // 35: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	25, // 36: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	21, // 37: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	23, // 38: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 39: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	44, // 40: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	45, // 41: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 42: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 43: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	46, // 44: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	31, // 45: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	47, // 46: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	48, // 47: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	28, // 48: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 49: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 50: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 51: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 52: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	17, // 53: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	49, // 54: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	50, // 55: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	51, // 56: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	19, // 57: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	52, // 58: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	26, // 59: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	22, // 60: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	24, // 61: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 62: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	53, // 63: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 64: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	54, // 65: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	54, // 66: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	55, // 67: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 68: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	56, // 69: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	57, // 70: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	28, // 71: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	49, // [49:72] is the sub-list for method output_type
+	26, // [26:49] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }
