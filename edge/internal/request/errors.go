@@ -44,8 +44,8 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 	switch {
 	case errors.As(err, &unconfirmed):
 		s.Log.Info("request failed temporarily", "err", err)
-		e = unavailableIn(id, conv, fmt.Sprintf(
-			"Can't look up %q while a region is unreachable. Check the username, or try again later.",
+		e = unavailableIn(id, conv, fmt.Sprintf( // clients look for the name as typed, so it isn't escaped
+			`Can't look up "%s" while a region is unreachable. Check the username, or try again later.`,
 			unconfirmed.Name))
 		e.Reason = wire.ReasonName
 	case errors.As(err, &refused) && refused.Code != state.Moved && refused.Code != state.BacklogFull:

@@ -142,9 +142,14 @@ func (r *nameResolver) onlySpelling(ctx context.Context, name string) ([]string,
 	return users, nil
 }
 
+// hasDirectory reports whether the user may find anybody in the directory.
+func (r *nameResolver) hasDirectory() bool {
+	return r.directory != DirectoryNone && r.Scope.Permits(policy.UnlimitedBots)
+}
+
 // lookUp returns the profiles in the directory that match a name, ignoring case.
 func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profile, error) {
-	if r.directory == DirectoryNone || !r.Scope.Permits(policy.UnlimitedBots) {
+	if !r.hasDirectory() {
 		return nil, nil
 	}
 
@@ -166,7 +171,8 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 	return r.onlyContacts(found)
 }
 
-// membersNamed resolves names to members, in the same order and without duplicates.
+// membersNamed resolves names to members, in the same order and without duplicates. While a region is silent, it
+// accepts only exact usernames: somebody there may have taken any other name.
 func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNames bool) ([]event.Member, error) {
 	if !slices.ContainsFunc(names, func(name string) bool { return event.CheckUser(name) != nil }) {
 		members, err := s.Region.Homes.ResolveMembers(ctx, names, event.RoleMember)
@@ -177,7 +183,15 @@ func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNa
 
 	r := &nameResolver{Session: s, directory: s.Directory(), hasDisplayNames: hasDisplayNames, exists: s.isRegistered}
 	var users []string
+	needsCheck := hasDisplayNames && r.hasDirectory()
 	for _, name := range names {
+		if needsCheck && event.CheckUser(name) != nil { // for any other name, isRegistered asks the regions
+			if err := s.Region.Homes.CheckReachable(ctx, name); err != nil {
+				return nil, err
+			}
+			needsCheck = false
+		}
+
 		switch user, err := r.resolve(ctx, name); {
 		case err != nil:
 			return nil, err

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/client"
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -91,7 +92,10 @@ func TestEncryptedRoomInAPartition(t *testing.T) {
 func TestUserPicksANameInAPartition(t *testing.T) {
 	inWorld(t, func(t *testing.T, w *worldtest.World) {
 		us := w.Region("us-east")
-		us.SignIn("alice").CreateRoom("lobby", us.SignIn("carol"), w.Region("eu-west").SignIn("dave"))
+		erin := w.Region("eu-west").SignIn("ed")
+		require.NoError(t, erin.SetProfile(t.Context(), wire.SetProfile{Name: new("Erin Diaz")}))
+		us.SignIn("alice").CreateRoom("lobby", us.SignIn("carol"), w.Region("eu-west").SignIn("dave"), erin)
+		w.WaitLinked()
 		alice := openTerminal(t, clientOf(w, "alice", "us-east"))
 		alice.shows("alice .*carol")
 		w.Isolate("eu-west")
@@ -111,5 +115,9 @@ func TestUserPicksANameInAPartition(t *testing.T) {
 		pick("Carol")
 		pick("Dave")
 		alice.shows("#plans 3 members")
+
+		alice.enter(`/add "Erin Diaz"`)
+		pick("Erin Diaz")
+		alice.shows("#plans 4 members")
 	})
 }

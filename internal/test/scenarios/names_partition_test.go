@@ -61,8 +61,9 @@ func TestKnownUsernamesWorkInAPartition(t *testing.T) {
 
 func TestNoNameIsGuessedInAPartition(t *testing.T) {
 	inPartitions(t, func(t *testing.T, w *world, cut func()) {
-		ben, other := w.bb.user("ben"), w.aa.nodes.SignIn("Bea")
-		room := "/v1/conversations/" + ben.CreateRoom("tea", w.bb.user("bea")).String()
+		ben, bea := w.bb.user("ben"), w.bb.user("bea")
+		require.NoError(t, bea.SetProfile(w.ctx, wire.SetProfile{Name: new("Bea Diaz")}))
+		room := "/v1/conversations/" + ben.CreateRoom("tea", bea).String()
 		refusal := func(method, path string, body map[string]any) string {
 			began := time.Now()
 			response := w.bb.overHTTP("ben", method, path, body)
@@ -72,17 +73,25 @@ func TestNoNameIsGuessedInAPartition(t *testing.T) {
 		}
 
 		cut()
-		for _, name := range []string{"Bea", "Nobody"} {
+		require.NoError(t, w.aa.Homes.RegisterLocally(w.ctx, "Bea"))
+		for _, name := range []string{"Bea Diaz", "Bea", "Nobody", "No\u00a0Body"} {
 			response := refusal(http.MethodPost, "/v1/conversations",
 				map[string]any{"kind": "dm", "members": []string{name}, "display_names": true})
 			require.Contains(t, response, `\"`+name+`\"`)
 			require.NotContains(t, response, "bea", "the directory may hide her")
 		}
 		refusal(http.MethodPost, room+"/members", map[string]any{"users": []string{"bea", "Bea"}})
+		refusal(http.MethodPost, room+"/members", map[string]any{"users": []string{"Bea Diaz"}, "display_names": true})
 		refusal(http.MethodDelete, room+"/members/BEA", nil)
 
 		w.Heal()
 		w.WaitLinked()
+		named, err := ben.Create(w.ctx,
+			wire.Create{Kind: event.ConvDM, Members: []string{"Bea Diaz"}, DisplayNames: true})
+		require.NoError(t, err)
+		require.Equal(t, event.Direct("bea", "ben"), named.ID)
+
+		other := w.aa.nodes.SignIn("Bea")
 		direct, err := ben.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{"Bea"}})
 		require.NoError(t, err)
 		ben.Say(direct.ID, "hello")
@@ -124,4 +133,57 @@ func TestAConversationFromAPartitionFollowsItsMember(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestEveryoneInTheDirectoryCanBeReachedInAPartition(t *testing.T) {
+	run(t, worldtest.Config{Configure: forbidDetours}, func(t *testing.T, w *world) {
+		ann, ben, cat := w.aa.user("ann"), w.bb.user("ben"), w.cc.user("cat")
+		w.aa.register("amy", "abe")
+		_, err := w.aa.nodes.Admin().Deactivate(w.ctx, "abe")
+		require.NoError(t, err)
+		room := cat.CreateRoom("tea")
+		w.WaitLinked()
+
+		w.Isolate("cc")
+		go func() { _ = w.aa.tryRehome("amy", "bb") }() // ends only when cc has the new home too
+		w.bb.waitForSignIn("amy", "", "bb")
+		for _, user := range []string{"ann", "amy"} {
+			direct, err := cat.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{user}})
+			require.NoError(t, err)
+			cat.Say(direct.ID, "hello")
+		}
+		require.ErrorContains(t, cat.Add(w.ctx, room, "abe"), "deactivated")
+		require.NoError(t, cat.Add(w.ctx, room, "ben"))
+		cat.Say(room, "hello")
+
+		w.Heal()
+		w.WaitLinked()
+		ann.WaitFor(event.Direct("ann", "cat"), "hello")
+		ben.WaitFor(room, "hello")
+		require.Equal(t, []string{"hello"}, w.bb.user("amy").Messages(event.Direct("amy", "cat")))
+		elsewhere, err := w.aa.ShardOf(room).Conversation(w.ctx, room)
+		require.NoError(t, err)
+		require.Nil(t, elsewhere, "only the members' homes store the room")
+	})
+}
+
+func TestRegionLearnsTheHomesOfProfilesThatItHasCopied(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		ann := w.aa.user("ann")
+		w.bb.destroy()
+		w.bb.start()
+		ben := w.bb.user("ben")
+		require.Eventually(t, func() bool {
+			home, _ := w.bb.UserShard("ann").Home(w.ctx, "ann")
+			return home == "aa"
+		}, time.Minute, time.Second)
+
+		w.Cut("aa", "bb")
+		direct, err := ben.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{"ann"}})
+		require.NoError(t, err)
+		ben.Say(direct.ID, "hello")
+
+		w.Heal()
+		ann.WaitFor(direct.ID, "hello")
+	})
 }
