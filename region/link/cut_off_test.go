@@ -52,8 +52,10 @@ func TestLinkLeavesARolledBackNodeThatOutlivesTheRecovery(t *testing.T) {
 		w.settle()
 		require.True(t, links.IsUnreachable(eu))
 
+		// The link waits up to 2.6 s before each greeting. The first may find the connection too new to replace, the
+		// second replaces it, and the third reaches the recovered node.
 		w.start(eu, 1)
-		w.within(greetInterval, "the region is up again", func() bool { return !links.IsUnreachable(eu) })
+		w.within(10*time.Second, "the region is up again", func() bool { return !links.IsUnreachable(eu) })
 		w.settle()
 		require.False(t, links.IsUnreachable(eu), "the link stays with the recovered node")
 	})
