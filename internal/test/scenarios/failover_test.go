@@ -143,6 +143,7 @@ func TestNewUsersSignInWhileARegionIsLost(t *testing.T) {
 // was away finds their conversations there when it is back.
 func TestUsersSignInWithoutHomeWhileARegionIsAway(t *testing.T) {
 	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		w.Isolate("aa") // otherwise the other regions may learn her home with her profile
 		w.aa.register("ann")
 		notes := w.open("ann")
 		w.aa.say(notes, "ann", "a note")
@@ -156,6 +157,7 @@ func TestUsersSignInWithoutHomeWhileARegionIsAway(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, "cc", home)
 		}
+		w.Heal()
 		w.aa.start()
 		w.waitUntilServedBy("ann", "cc")
 		w.waitUntilServedBy("dan", "cc")
