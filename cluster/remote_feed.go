@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"iter"
-	"slices"
 
 	"google.golang.org/grpc"
 
@@ -250,8 +249,8 @@ func (s *service) openLocalFeed(
 		if err != nil {
 			return nil, err
 		}
-		all.Users = slices.Concat(all.Users, part.Users)
-		all.Conversations = slices.Concat(all.Conversations, part.Conversations)
+		all.Users = append(all.Users, part.Users...)
+		all.Conversations = append(all.Conversations, part.Conversations...)
 
 		if !q.GetSubscribe().GetMore() {
 			return leader.ClientFeed(first.GetAfter(), all)
