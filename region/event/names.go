@@ -1,6 +1,7 @@
 package event
 
 import (
+	"crypto/sha1"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -83,7 +84,13 @@ func Direct(a, b string) Conv {
 	if b < a {
 		a, b = b, a
 	}
-	return Conv(uuid.NewSHA1(conversationNamespace, []byte(a+"\n"+b)))
+
+	// This is uuid.NewSHA1 without its allocations: a watch derives an ID for each user in each shard.
+	name := append(make([]byte, 0, 256), conversationNamespace[:]...)
+	name = append(append(append(name, a...), '\n'), b...)
+	sum := sha1.Sum(name)       //nolint:gosec // UUIDv5 is defined with SHA-1
+	sum[8] = sum[8]&0x3f | 0x80 // the UUID's variant
+	return Conv(sum[:len(Conv{})]).withVersion(keyedVersion)
 }
 
 // KeyedRoom returns the identifier of the room that creator creates with key. The same arguments always return the
