@@ -8,8 +8,6 @@ import (
 	"math"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -75,7 +73,7 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 // pruneAudit removes the oldest entries until the audit log is within its age and count limits.
 func (t *txn) pruneAudit() error {
 	low, high := []byte{tableAudit}, []byte{tableAudit + 1}
-	it, err := newIter(t.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
+	it, err := newIter(t.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}

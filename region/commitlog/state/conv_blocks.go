@@ -54,11 +54,15 @@ func (r Reader) BlocksBy(user string) (blocks []Block, err error) {
 	}
 
 	for _, conv := range convs {
-		mark, err := r.readMark(conv, user)
+		var settings logpb.DMSettings
+		err := r.lookUp(readMarkKey(conv, user), func(_, mark []byte) error {
+			encoded, err := encodedField(mark, fieldMarkDMSettings)
+			return errors.Join(err, settings.UnmarshalVT(encoded))
+		})
 		if err != nil {
 			return nil, err
 		}
-		if !mark.GetDmSettings().GetBlocks() || conv.IsGroup() {
+		if !settings.GetBlocks() || conv.IsGroup() {
 			continue
 		}
 

@@ -259,18 +259,6 @@ func (r Reader) blocksBetween(conv event.Conv, user string) (hasBlocked, isBlock
 	return hasBlocked, isBlocked, cmp.Or(err, otherErr)
 }
 
-// isHiddenFor reports whether c is a direct conversation that is hidden from a user's list.
-func (r Reader) isHiddenFor(c *conversation, user string) (bool, error) {
-	if c.kind != event.ConvDM {
-		return false, nil
-	}
-	m, err := r.readMark(c.id, user)
-	if err != nil {
-		return false, err
-	}
-	return r.isStillHidden(c, m)
-}
-
 // isStillHidden reports whether the user of a read mark has left a direct conversation, and their region had all of the
 // conversation's current messages and calls at that time. Stamps can't answer this, because a late message can sort
 // before messages that the user has seen. The conversation is shown if this replica can't decide, because it lacks some

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -226,7 +224,7 @@ func (r Reader) hasSeenAll(conv event.Conv, d *logpb.Decision) (bool, error) {
 	seen := logpb.ToCursor(d.GetSeen()).With(d.GetOrigin(), d.GetSeq())
 	classLen := len(decisionPrefix(conv, grantClass))
 	end := keyAfter(decisionPrefix(conv))
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: decisionPrefix(conv), UpperBound: end})
+	it, err := newIter(r.r, decisionPrefix(conv), end)
 	if err != nil {
 		return false, fmt.Errorf("read the decisions of %s: %w", conv, err)
 	}

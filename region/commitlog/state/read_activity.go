@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -44,7 +42,7 @@ type activityCandidate struct {
 type activityMerge struct {
 	query      *logpb.ActivityQuery
 	after      []byte // the page contains only earlier positions
-	index      *pebble.Iterator
+	index      iterator
 	candidates []activityCandidate // sorted from oldest to newest
 }
 
@@ -101,8 +99,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 		return nil, err
 	}
 
-	bounds := &pebble.IterOptions{LowerBound: []byte{tableActivity}, UpperBound: []byte{tableActivity + 1}}
-	index, err := newIter(r.r, bounds)
+	index, err := newIter(r.r, []byte{tableActivity}, []byte{tableActivity + 1})
 	if err != nil {
 		return nil, fmt.Errorf("read the activity of %q: %w", q.GetUser(), err)
 	}
@@ -150,7 +147,16 @@ func (m *activityMerge) addLists(in *activityConversation, hasUnreadThreads bool
 			return err
 		}
 	}
-	asMember := slices.MaxFunc([][]byte{inRoom, in.joined}, bytes.Compare)
+	if bytes.Equal(anywhere, afterAllActivity) { // the user has read everything
+		return nil
+	}
+
+	membership, err := in.membership(in.c.id, in.user)
+	if err != nil {
+		return err
+	}
+	joined := positionOf(in.c.id, placeOr(membership.GetSince(), membershipPlace(membership)).Stamp, event.ID{})
+	asMember := slices.MaxFunc([][]byte{inRoom, joined}, bytes.Compare)
 
 	for _, c := range []activityCandidate{
 		{kind: activityMention, prefix: activityPrefix(in.c.id, in.user, listMentions), first: anywhere},

@@ -17,7 +17,6 @@ type activityConversation struct {
 	blocked       []string // whom the user blocks
 	isUnreadOnly  bool
 	read          event.Cursor
-	joined        []byte // the position at which the user joined
 	expiredBefore int64
 }
 
@@ -37,11 +36,6 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 		return nil, err
 	}
 
-	membership, err := r.membership(conv, q.GetUser())
-	if err != nil {
-		return nil, err
-	}
-
 	v := &View{}
 	err = r.addRetention(v, c)
 	return &activityConversation{
@@ -51,7 +45,6 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 		blocked:       q.GetBlocked(),
 		isUnreadOnly:  q.GetUnread(),
 		read:          logpb.ToCursor(mark.GetUpto()),
-		joined:        positionOf(conv, placeOr(membership.GetSince(), membershipPlace(membership)).Stamp, event.ID{}),
 		expiredBefore: v.ExpiredBefore,
 	}, err
 }

@@ -60,6 +60,11 @@ func (r Reader) ChangesOf(conv event.Conv, ids []event.ID, upto event.Cursor) (a
 		return nil, NotMember(conv)
 	}
 
+	isIndexed, err := r.hasStandingIndex()
+	if err != nil {
+		return nil, err
+	}
+
 	q := Query{
 		Upto:            upto,
 		Limit:           MaxReactions,
@@ -67,7 +72,7 @@ func (r Reader) ChangesOf(conv event.Conv, ids []event.ID, upto event.Cursor) (a
 		threadReactions: make(map[event.ID][]*event.Event),
 	}
 	for size := 0; len(all) < len(ids) && size < maxChangeBytes; {
-		x, err := r.changesOf(c, ids[len(all)], q)
+		x, err := r.changesOf(c, ids[len(all)], q, isIndexed)
 		if err != nil {
 			return nil, err
 		}
@@ -77,7 +82,8 @@ func (r Reader) ChangesOf(conv event.Conv, ids []event.ID, upto event.Cursor) (a
 	return all, nil
 }
 
-func (r Reader) changesOf(c *conversation, id event.ID, q Query) (x Changes, err error) {
+// changesOf is ChangesOf for one event. isIndexed is the result of hasStandingIndex.
+func (r Reader) changesOf(c *conversation, id event.ID, q Query, isIndexed bool) (x Changes, err error) {
 	x.Of = id
 	e, err := r.Event(c.id, id)
 	if err != nil {
@@ -110,7 +116,9 @@ func (r Reader) changesOf(c *conversation, id event.ID, q Query) (x Changes, err
 	}
 
 	q.ReactionsTo = id
-	x.Reactions, x.MoreReactions, err = r.page(c, q)
+	x.Reactions, x.MoreReactions, err = fillPage(c, q, func(c *conversation, q Query, f func(*event.Event) bool) error {
+		return r.eachReactionAmong(c, copies, isIndexed, q, f)
+	})
 	return x, err
 }
 
@@ -143,7 +151,13 @@ func (r Reader) eachReaction(c *conversation, q Query, f func(*event.Event) (mor
 	if err != nil {
 		return err
 	}
+	return r.eachReactionAmong(c, copies, isIndexed, q, f)
+}
 
+// eachReactionAmong is eachReaction for a caller that has the results of copiesOf and hasStandingIndex.
+func (r Reader) eachReactionAmong(
+	c *conversation, copies []event.ID, isIndexed bool, q Query, f func(*event.Event) (more bool),
+) error {
 	find := r.reactionsInThread
 	if isIndexed {
 		find = r.listedReactions

@@ -307,5 +307,5 @@ func (t *txn) sendReadMark(c *conversation, m *logpb.ReadMark, except []string, 
 }
 
 func readMarkKey(c event.Conv, user string) []byte {
-	return append(append([]byte{tableReadMark}, c[:]...), user...)
+	return convUserKey(tableReadMark, c, user)
 }

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/cockroachdb/pebble/v2"
+	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -39,6 +39,8 @@ type Query struct {
 	Member string
 
 	threadFrom threadPosition // with Thread, excludes the earlier events of the thread
+	// isOutline makes eachEvent yield only what decodeOutline sets, in an event that it reuses. Select must be unset.
+	isOutline bool
 }
 
 // Page returns the events that a query selects, the oldest first, and whether there are more. It does not include
@@ -65,7 +67,6 @@ func (r Reader) Page(conv event.Conv, q Query) (events []*event.Event, more bool
 }
 
 func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool, err error) {
-	size := 0
 	read := r.eachEvent
 	switch {
 	case !q.ReactionsTo.IsZero():
@@ -75,7 +76,14 @@ func (r Reader) page(c *conversation, q Query) (events []*event.Event, more bool
 	case q.Select == Entries, q.Select == RoomEntries:
 		read = r.eachEntry
 	}
+	return fillPage(c, q, read)
+}
 
+// fillPage collects what read yields, up to the limits of the query. read is like eachEvent.
+func fillPage(
+	c *conversation, q Query, read func(*conversation, Query, func(*event.Event) bool) error,
+) (events []*event.Event, more bool, err error) {
+	size := 0
 	err = read(c, q, func(e *event.Event) bool {
 		size += e.Size()
 		more = len(events) == q.Limit || (q.Bytes > 0 && size > q.Bytes && len(events) > 0)
@@ -120,6 +128,9 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 			return err
 		}
 		streams = append(streams, s)
+		if q.isOutline {
+			s.outline = &event.Event{Conv: c.id, Origin: p.Origin}
+		}
 		if err := s.seek(q.Before); err != nil {
 			return err
 		}
@@ -152,10 +163,11 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 type stream struct {
 	bitmaps
 
-	it          *pebble.Iterator
+	it          iterator
 	first, last uint64 // sequence numbers
 	backward    bool
 	head        *event.Event // the next event, or nil
+	outline     *event.Event // the reused event for Query.isOutline, or nil
 }
 
 // comesAfter reports whether the next event of s comes after the next event of other in the direction of reading.
@@ -164,10 +176,9 @@ func (s *stream) comesAfter(other *stream) bool {
 }
 
 func openStream(r Reader, conv event.Conv, origin string, low, top uint64, back bool) (*stream, error) {
-	it, err := newIter(r.r, &pebble.IterOptions{
-		LowerBound: eventKey(conv, event.ID{Origin: origin, Seq: low}),
-		UpperBound: eventKey(conv, event.ID{Origin: origin, Seq: top + 1}),
-	})
+	start := eventKey(conv, event.ID{Origin: origin, Seq: low})
+	end := eventKey(conv, event.ID{Origin: origin, Seq: top + 1})
+	it, err := newIter(r.r, start, end)
 	if err != nil {
 		return nil, fmt.Errorf("read events of %s: %w", conv, err)
 	}
@@ -248,11 +259,53 @@ func (s *stream) decode(valid bool) error {
 	if err != nil {
 		return fmt.Errorf("read events of %s: %w", s.conv, err)
 	}
-	var x logpb.Event
-	if err := x.UnmarshalVT(value); err != nil {
-		return fmt.Errorf("event %d of %s in %s: %w",
-			binary.BigEndian.Uint64(s.it.Key()[len(s.it.Key())-8:]), s.origin, s.conv, err)
+
+	seq := binary.BigEndian.Uint64(s.it.Key()[len(s.it.Key())-8:])
+	if s.outline != nil {
+		s.head = s.outline
+		s.head.Seq = seq
+		err = decodeOutline(s.head, value)
+	} else {
+		var x logpb.Event
+		if err = x.UnmarshalVT(value); err == nil {
+			s.head, err = x.Event()
+		}
 	}
-	s.head, err = x.Event()
+	if err != nil {
+		return fmt.Errorf("event %d of %s in %s: %w", seq, s.origin, s.conv, err)
+	}
+	return nil
+}
+
+// decodeOutline sets an event's stamp, sender and kind, and the text of a join.
+func decodeOutline(e *event.Event, encoded []byte) error {
+	var ts, n uint64
+	var from, kind, text []byte
+	err := eachField(encoded, func(field protowire.Number, value []byte) {
+		switch field {
+		case fieldTS:
+			ts, _ = protowire.ConsumeVarint(value)
+		case fieldN:
+			n, _ = protowire.ConsumeVarint(value)
+		case fieldFrom:
+			from = value
+		case fieldKind:
+			kind = value
+		case fieldText:
+			text = value
+		}
+	})
+
+	e.Stamp = logpb.ToStamp(int64(ts), uint32(n))
+	if e.From != string(from) { // a comparison doesn't allocate
+		e.From = string(from)
+	}
+	if e.Kind != string(kind) {
+		e.Kind = string(kind)
+	}
+	e.Text = ""
+	if e.Kind == event.KindJoin {
+		e.Text = string(text)
+	}
 	return err
 }

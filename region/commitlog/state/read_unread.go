@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/parley-chat/parley/region/event"
@@ -43,7 +42,7 @@ func (r Reader) countUnread(
 	}
 
 	prefix := append([]byte{tableEvent}, c.id[:]...)
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIter(r.r, prefix, keyAfter(prefix))
 	if err != nil {
 		return nil, fmt.Errorf("count unread events of %s: %w", c.id, err)
 	}
@@ -115,7 +114,7 @@ func (r Reader) latestUnread(
 func (r Reader) mentionsBetween(
 	conv event.Conv, user string, after, upto event.Cursor, limit *countLimit,
 ) (ids []event.ID, err error) {
-	index, err := newIter(r.r, nil)
+	index, err := newIter(r.r, nil, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -144,7 +143,7 @@ func (r Reader) mentionsBetween(
 
 // countEvents counts the unread messages among some events, and charges the limit for them.
 func countEvents(
-	u *Unread, it *pebble.Iterator, conv event.Conv, ids []event.ID, user string, limit *countLimit,
+	u *Unread, it iterator, conv event.Conv, ids []event.ID, user string, limit *countLimit,
 ) error {
 	key := eventKey(conv, event.ID{})
 	for _, id := range ids {
@@ -172,37 +171,11 @@ func countEvents(
 	return nil
 }
 
-// The numbers of the fields of logpb.Event that add reads.
-const (
-	fieldFrom        = 6
-	fieldKind        = 8
-	fieldContentHash = 14
-	fieldStored      = 16
-	fieldInThread    = 17
-	fieldImported    = 18
-	fieldMentions    = 380
-)
-
 // add counts an encoded event if it is an unread message. Decoding the whole event would take most of the time of a
 // sign-in.
 func (u *Unread) add(encoded []byte, user string) error {
-	var isMessage, isOwn, isMention, isEmptied, isStored, isInThread bool
-	for len(encoded) > 0 {
-		field, kind, n := protowire.ConsumeTag(encoded)
-		if n < 0 {
-			return protowire.ParseError(n)
-		}
-		encoded = encoded[n:]
-		n = protowire.ConsumeFieldValue(field, kind, encoded)
-		if n < 0 {
-			return protowire.ParseError(n)
-		}
-		value := encoded[:n]
-		encoded = encoded[n:]
-		if kind == protowire.BytesType {
-			value, _ = protowire.ConsumeBytes(value)
-		}
-
+	var isMessage, isOwn, isMention, isEmptied, isStored, isInThread, isImported bool
+	err := eachField(encoded, func(field protowire.Number, value []byte) {
 		switch field {
 		case fieldFrom:
 			isOwn = string(value) == user
@@ -213,12 +186,15 @@ func (u *Unread) add(encoded []byte, user string) error {
 		case fieldStored:
 			isStored = true
 		case fieldImported:
-			return nil
+			isImported = true
 		case fieldInThread:
 			isInThread = true
 		case fieldMentions:
 			isMention = isMention || string(value) == user || string(value) == event.MentionRoom
 		}
+	})
+	if err != nil || isImported {
+		return err
 	}
 
 	if isMessage && !isOwn && (!isEmptied || isStored) {

@@ -1,14 +1,11 @@
 package state
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -85,8 +82,13 @@ func (r Reader) viewFor(id event.Conv, user string, limit *countLimit) (*View, e
 		return nil, err
 	}
 
+	mark, err := r.readMark(id, user)
+	if err != nil {
+		return nil, err
+	}
+
 	v := c.view(r.region)
-	if err := r.complete(v, c, user, limit); err != nil {
+	if err := r.complete(v, c, user, mark, limit); err != nil {
 		return nil, err
 	}
 
@@ -97,9 +99,9 @@ func (r Reader) viewFor(id event.Conv, user string, limit *countLimit) (*View, e
 }
 
 // complete adds the fields that c.view does not set.
-func (r Reader) complete(v *View, c *conversation, user string, limit *countLimit) error {
+func (r Reader) complete(v *View, c *conversation, user string, mark *logpb.ReadMark, limit *countLimit) error {
 	v.isComplete = true
-	if err := errors.Join(r.addDetails(v, c), r.addUserFields(v, c, user, limit)); err != nil {
+	if err := errors.Join(r.addDetails(v, c), r.addUserFields(v, c, user, mark, limit)); err != nil {
 		return err
 	}
 
@@ -144,15 +146,11 @@ func (r Reader) latestWhere(c *conversation, among Selection, matches func(*even
 		return nil, err
 	}
 
-	return r.withLatestEdit(c.id, last.ID())
+	return r.withLatestEdit(c, last.ID())
 }
 
-// addUserFields adds the fields that depend on the user.
-func (r Reader) addUserFields(v *View, c *conversation, user string, limit *countLimit) (err error) {
-	m, err := r.readMark(c.id, user)
-	if err != nil {
-		return err
-	}
+// addUserFields adds the fields that depend on the user, whose read mark is m.
+func (r Reader) addUserFields(v *View, c *conversation, user string, m *logpb.ReadMark, limit *countLimit) (err error) {
 	v.Read = logpb.ToCursor(m.GetUpto())
 
 	v.Unread, err = r.countUnread(c, user, v.Read, limit)
@@ -224,7 +222,7 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 	}
 
 	if !c.lastListed.IsZero() {
-		if v.Last, err = preview(r.withLatestEdit(v.ID, c.lastListed)); err != nil {
+		if v.Last, err = preview(r.withLatestEdit(c, c.lastListed)); err != nil {
 			return err
 		}
 	}
@@ -239,18 +237,34 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		v.IsKept, err = r.keepsRoom(c)
 		return err
 	}
-	return r.eachMembership(v.ID, "", func(membership *logpb.Membership) bool {
-		v.DirectMembers = append(v.DirectMembers, logpb.ToMembers([]*logpb.Member{membership.GetMember()})...)
-		return true
+	return r.addDirectMembers(v)
+}
+
+// addDirectMembers adds the members of a direct conversation.
+func (r Reader) addDirectMembers(v *View) error {
+	v.DirectMembers = slices.Grow(v.DirectMembers, v.MemberCount)
+	prefix := membershipKey(v.ID, "")
+	return r.scan(prefix, keyAfter(prefix), func(key, value []byte) (bool, error) {
+		var m logpb.Member
+		encoded, err := encodedField(value, fieldMembershipMember)
+		if err := cmp.Or(err, m.UnmarshalVT(encoded)); err != nil {
+			return false, fmt.Errorf("member %q: %w", key[len(prefix):], err)
+		}
+
+		v.DirectMembers = append(v.DirectMembers, event.Member{User: m.GetUser(), Home: m.GetHome(), Role: m.GetRole()})
+		return true, nil
 	})
 }
 
 // withLatestEdit returns an event with the text and data of its latest edit, or nil if there is no such event. It
 // ignores edits whose content is in the database only.
-func (r Reader) withLatestEdit(conv event.Conv, id event.ID) (*event.Event, error) {
-	e, err := r.Event(conv, id)
+func (r Reader) withLatestEdit(c *conversation, id event.ID) (*event.Event, error) {
+	e, err := r.Event(c.id, id)
 	if err != nil || e == nil {
 		return nil, err
+	}
+	if len(c.heads) == 1 && c.heads[0] == event.Pos(id) { // an edit would follow it, or have another origin
+		return e, nil
 	}
 
 	latest, err := r.LatestEditOf(e)
@@ -283,40 +297,19 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 		conv *conversation
 	}
 	var convs []listed
-	var all *pebble.Iterator // opened at the first conversation: in many shards, a user has none
 	prefix := joinedPrefix(user)
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
 		id, err := event.ConvFromBytes(key[len(prefix):])
-		if err == nil && all == nil {
-			bounds := &pebble.IterOptions{LowerBound: []byte{tableConv}, UpperBound: []byte{tableConv + 1}}
-			all, err = newIter(r.r, bounds)
-		}
 		if err != nil {
 			return false, fmt.Errorf("read the conversations of %q: %w", user, err)
 		}
 
-		dbKey := convKey(id) // the keys ascend, which makes a seek cheaper than a read of a single key
-		if !all.SeekGE(dbKey) || !bytes.Equal(all.Key(), dbKey) {
-			return true, all.Error()
-		}
-
-		var x logpb.Conversation
-		value, err := all.ValueAndErr()
-		if err == nil {
-			err = x.UnmarshalVT(value)
-		}
-		if err != nil {
-			return false, fmt.Errorf("read key %x: %w", dbKey, err)
-		}
-
-		if c := decodeConversation(id, &x); withHidden || !c.settings.IsHidden() {
+		c, err := r.conversation(id)
+		if c != nil && (withHidden || !c.settings.IsHidden()) {
 			convs = append(convs, listed{c.view(r.region), c})
 		}
-		return true, nil
+		return true, err
 	})
-	if all != nil {
-		err = errors.Join(err, all.Close())
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -329,9 +322,14 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 		if maxComplete <= 0 {
 			continue
 		}
-		if c.Hidden, err = r.isHiddenFor(c.conv, user); err == nil && !c.Hidden {
+
+		mark, err := r.readMark(c.ID, user)
+		if err == nil && c.Kind == event.ConvDM {
+			c.Hidden, err = r.isStillHidden(c.conv, mark)
+		}
+		if err == nil && !c.Hidden {
 			maxComplete--
-			err = r.complete(c.View, c.conv, user, limit)
+			err = r.complete(c.View, c.conv, user, mark, limit)
 		}
 		if err != nil {
 			return nil, err

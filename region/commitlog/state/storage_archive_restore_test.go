@@ -8,7 +8,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -32,7 +31,7 @@ func TestRestoreReplacesTheState(t *testing.T) {
 	}
 
 	old := behind.Snapshot()
-	it, err := newIter(old.r, &pebble.IterOptions{})
+	it, err := newIter(old.r, nil, nil)
 	require.NoError(t, err)
 	restore(t, behind, ahead)
 	require.Equal(t, ahead.dump(), behind.dump())

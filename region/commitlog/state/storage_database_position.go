@@ -5,8 +5,6 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -63,7 +61,7 @@ const markerSpan = 3 * 60 * 60 * 1000
 // markers of a wrong clock.
 func (r Reader) firstTimeAfter(row uint64) (int64, error) {
 	low, high := []byte{tableAge}, []byte{tableAge + 1}
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
+	it, err := newIter(r.r, low, high)
 	if err != nil {
 		return 0, fmt.Errorf("read ages: %w", err)
 	}

@@ -25,7 +25,16 @@ type keyReader interface {
 	io.Closer
 }
 
-// newIter returns an iterator over the keys of r.
-func newIter(r keyReader, options *pebble.IterOptions) (*pebble.Iterator, error) {
-	return r.(pebble.Reader).NewIter(options)
+// newIter returns an iterator over the keys of r in [low, high). A nil bound is no bound.
+func newIter(r keyReader, low, high []byte) (iterator, error) {
+	if pool, ok := r.(*iteratorPool); ok {
+		var table byte
+		if len(low) > 0 {
+			table = low[0]
+		}
+		return pool.take(pool.table(table), low, high)
+	}
+
+	it, err := r.(pebble.Reader).NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
+	return iterator{Iterator: it}, err
 }

@@ -138,8 +138,11 @@ func convKey(c event.Conv) []byte {
 	return append(append(make([]byte, 0, 1+len(c)), tableConv), c[:]...)
 }
 
-func membershipKey(c event.Conv, user string) []byte {
-	return append(append([]byte{tableMembership}, c[:]...), user...)
+func membershipKey(c event.Conv, user string) []byte { return convUserKey(tableMembership, c, user) }
+
+func convUserKey(table byte, c event.Conv, user string) []byte {
+	k := make([]byte, 0, 1+len(c)+len(user))
+	return append(append(append(k, table), c[:]...), user...)
 }
 
 func eventKey(c event.Conv, id event.ID) []byte { return idKey(tableEvent, c, id) }

@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// Reader reads a state. It is safe for concurrent use.
+// Reader reads a state. It is safe for concurrent use, unless it comes from consistent.
 type Reader struct {
 	r       keyReader
 	region  string            // the region of this log
@@ -47,21 +47,15 @@ const maxSingleReads = 4
 func (r Reader) getForUsers(prefix []byte, users []string, f func(user string, value []byte) error) error {
 	if len(users) <= maxSingleReads {
 		for _, user := range users {
-			value, closer, err := r.r.Get(slices.Concat(prefix, []byte(user)))
-			if errors.Is(err, pebble.ErrNotFound) {
-				continue
-			}
-			if err == nil {
-				err = errors.Join(f(user, value), closer.Close())
-			}
+			err := r.lookUp(slices.Concat(prefix, []byte(user)), func(_, value []byte) error { return f(user, value) })
 			if err != nil {
-				return fmt.Errorf("read key %x of %q: %w", prefix, user, err)
+				return err
 			}
 		}
 		return nil
 	}
 
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIter(r.r, prefix, keyAfter(prefix))
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", prefix, err)
 	}
@@ -103,13 +97,23 @@ func (r Reader) has(key []byte) (bool, error) {
 
 // lookUp calls f with a key and its value, if the key exists. Both are valid until f returns.
 func (r Reader) lookUp(key []byte, f func(key, value []byte) error) error {
-	return r.getForUsers(key, []string{""}, func(_ string, value []byte) error { return f(key, value) })
+	value, closer, err := r.r.Get(key)
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil
+	}
+	if err == nil {
+		err = errors.Join(f(key, value), closer.Close())
+	}
+	if err != nil {
+		return fmt.Errorf("read key %x: %w", key, err)
+	}
+	return nil
 }
 
 // scan calls f with each key in [low, high) and its value, until f returns more = false. Key and value are valid until
 // f returns.
 func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err error)) error {
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: low, UpperBound: high})
+	it, err := newIter(r.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}

@@ -69,20 +69,22 @@ func (r *snapshotReader) NewIterWithContext(ctx context.Context, o *pebble.IterO
 	return iterate(ctx, r.Snapshot, r.replacements, r.at, o)
 }
 
-// consistent returns a reader of the current state between two entries, and a function that releases it.
+// consistent returns a reader of the current state between two entries, and a function that releases it. That reader is
+// for one goroutine.
 func (r Reader) consistent() (Reader, func() error) {
-	l, ok := r.r.(*liveReader)
-	if !ok {
-		return r, func() error { return nil } // r is a snapshot or a txn
+	switch source := r.r.(type) {
+	case *liveReader:
+		at := source.replacements.n.Load()
+		snap := source.NewSnapshot()
+		pool := &iteratorPool{snapshot: &snapshotReader{Snapshot: snap, replacements: source.replacements, at: at}}
+		r.r = pool
+		return r, func() error { return errors.Join(pool.Close(), snap.Close()) }
+	case *snapshotReader:
+		r.r = &iteratorPool{snapshot: source}
+		return r, r.r.Close
+	default:
+		return r, func() error { return nil } // r is already consistent, as in a txn
 	}
-
-	at := l.replacements.n.Load()
-	snap := l.NewSnapshot()
-	return Reader{
-		r:       &snapshotReader{Snapshot: snap, replacements: l.replacements, at: at},
-		region:  r.region,
-		cleaner: r.cleaner,
-	}, snap.Close
 }
 
 func get(r pebble.Reader, e *replaceCounter, at uint64, key []byte) ([]byte, io.Closer, error) {

@@ -5,8 +5,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-
-	"github.com/cockroachdb/pebble/v2"
 )
 
 // Pebble cleans up after deletions only when enough has been written, which takes a quiet shard weeks. Until then, its
@@ -55,7 +53,7 @@ func (t *txn) deleteRange(low, high []byte) error {
 }
 
 // closeScan closes an iterator that has found a number of keys between low and high, and counts its wasted steps.
-func closeScan(r Reader, it *pebble.Iterator, found int, low, high []byte) error {
+func closeScan(r Reader, it iterator, found int, low, high []byte) error {
 	wasted := int(it.Stats().InternalStats.PointCount) - freeSteps - found*stepsPerKey
 	if wasted > 0 && r.cleaner != nil {
 		r.cleaner.addWaste(wasted, low, high)

@@ -7,8 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -232,8 +230,11 @@ func (t *txn) countReplies(e *event.Event, by int) error {
 }
 
 // Replies returns the number of replies to each of the given events, not counting deleted replies.
-func (r Reader) Replies(conv event.Conv, events []*event.Event) ([]uint32, error) {
-	counts := make([]uint32, len(events))
+func (r Reader) Replies(conv event.Conv, events []*event.Event) (counts []uint32, err error) {
+	r, done := r.consistent() // to reuse iterators
+	defer func() { err = errors.Join(err, done()) }()
+
+	counts = make([]uint32, len(events))
 	for i, e := range events {
 		if !e.Root().IsZero() || e.Kind == event.KindDup {
 			continue // only the first event of a thread has replies
@@ -327,16 +328,16 @@ func (q Query) covers(id event.ID) bool {
 // eachListed is eachEvent for the events of a list, whose keys have a place and a sequence number after a prefix.
 func (r Reader) eachListed(c *conversation, prefix []byte, q Query, f func(*event.Event) (more bool)) (err error) {
 	prefix = slices.Clip(prefix)
-	bounds := &pebble.IterOptions{LowerBound: q.threadFrom.keyUnder(prefix), UpperBound: keyAfter(prefix)}
+	low, high := q.threadFrom.keyUnder(prefix), keyAfter(prefix)
 	switch {
 	case q.Before.Origin == "":
 	case q.Forward:
-		bounds.LowerBound = appendPlace(prefix, q.Before)
+		low = appendPlace(prefix, q.Before)
 	default:
-		bounds.UpperBound = appendPlace(prefix, q.Before)
+		high = appendPlace(prefix, q.Before)
 	}
 
-	it, err := newIter(r.r, bounds)
+	it, err := newIter(r.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read a thread of %s: %w", c.id, err)
 	}

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -177,7 +175,7 @@ func (t *txn) indexUnreadEvent(e *event.Event) error {
 // readersPast returns the users whose position in a thread is later than p.
 func (r Reader) readersPast(conv event.Conv, root event.ID, p threadPosition) (users []string, err error) {
 	prefix := threadReaderKey(conv, root, "")
-	it, err := newIter(r.r, &pebble.IterOptions{LowerBound: prefix, UpperBound: keyAfter(prefix)})
+	it, err := newIter(r.r, prefix, keyAfter(prefix))
 	if err != nil {
 		return nil, fmt.Errorf("read the marks in thread %s of %s: %w", root, conv, err)
 	}

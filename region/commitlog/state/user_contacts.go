@@ -8,9 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cockroachdb/pebble/v2"
-
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -110,13 +107,16 @@ type candidate struct {
 	isShared bool // they share a conversation with the user of the query
 }
 
-// share records a membership in a conversation with the user of the query, and returns the contact.
-func (c *candidate) share(membership *logpb.Membership) *Contact {
-	if !c.isShared {
-		c.isShared = true
-		c.Home = membership.GetMember().GetHome()
+// share records an encoded membership in a conversation with the user of the query.
+func (c *candidate) share(membership []byte) error {
+	if c.isShared {
+		return nil
 	}
-	return &c.Contact
+
+	home, err := encodedField(membership, fieldMembershipMember, fieldMemberHome)
+	c.isShared = true
+	c.Home = string(home)
+	return err
 }
 
 // examineDirect examines the direct conversation with another user.
@@ -125,12 +125,16 @@ func (s *contactSearch) examineDirect(conv event.Conv, other *candidate) error {
 	if err != nil || c == nil {
 		return err
 	}
-	membership, err := s.membership(conv, other.User)
-	if err != nil || membership == nil {
+
+	var contact *Contact
+	err = s.lookUp(membershipKey(conv, other.User), func(_, membership []byte) error {
+		contact = &other.Contact
+		return other.share(membership)
+	})
+	if err != nil || contact == nil {
 		return err
 	}
 
-	contact := other.share(membership)
 	if c.hasBlocks {
 		hasBlocked, isBlocked, err := s.blocksBetween(conv, s.user)
 		contact.IsBlocked = hasBlocked || isBlocked
@@ -149,10 +153,7 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 	}
 
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
-	it, err := newIter(s.r, &pebble.IterOptions{
-		LowerBound: membershipKey(rooms[0], ""),
-		UpperBound: keyAfter(membershipKey(rooms[len(rooms)-1], "")),
-	})
+	it, err := newIter(s.r, membershipKey(rooms[0], ""), keyAfter(membershipKey(rooms[len(rooms)-1], "")))
 	if err != nil {
 		return fmt.Errorf("read the members of %s: %w", rooms[0], err)
 	}
@@ -184,8 +185,8 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 
 // undecidedMembers returns the undecided users who are members of a room, and records that they share it. It reads at
 // most as many memberships as the room has members, and as there are undecided users.
-func (s *contactSearch) undecidedMembers(it *pebble.Iterator, room event.Conv) (members []*Contact, err error) {
-	prefix := membershipKey(room, "")
+func (s *contactSearch) undecidedMembers(it iterator, room event.Conv) (members []*Contact, err error) {
+	prefix := slices.Grow(membershipKey(room, ""), 32) // with room for most names
 	remaining := s.undecided
 	for ok := it.SeekGE(append(prefix, remaining[0].User...)); ok && bytes.HasPrefix(it.Key(), prefix); {
 		member := it.Key()[len(prefix):]
@@ -204,12 +205,13 @@ func (s *contactSearch) undecidedMembers(it *pebble.Iterator, room event.Conv) (
 		if err != nil {
 			return nil, fmt.Errorf("read the members of %s: %w", room, err)
 		}
-		var membership logpb.Membership
-		if err := membership.UnmarshalVT(value); err != nil {
-			return nil, fmt.Errorf("member %q of %s: %w", remaining[0].User, room, err)
+		left, err := encodedField(value, fieldMembershipLeft)
+		if err == nil && left == nil {
+			members = append(members, &remaining[0].Contact)
+			err = remaining[0].share(value)
 		}
-		if !membership.GetLeft() {
-			members = append(members, remaining[0].share(&membership))
+		if err != nil {
+			return nil, fmt.Errorf("member %q of %s: %w", remaining[0].User, room, err)
 		}
 		ok = it.Next()
 	}
@@ -221,7 +223,7 @@ func (s *contactSearch) examineEvents(c *conversation, members []*Contact) (err 
 	DecideContacts(s.user, members, c.kind == event.ConvRoom, len(c.historyStart) > 0, func(yield func(
 		*event.Event,
 	) bool) {
-		err = s.eachEvent(c, Query{}, yield)
+		err = s.eachEvent(c, Query{isOutline: true}, yield)
 	})
 	return err
 }
