@@ -87,9 +87,7 @@ func (s *S3) Write(
 		if err := ctx.Err(); err != nil { // another node may make backups now
 			return err
 		}
-		_, err := s.bucket.PutObject(ctx, s.bucket.Name, s.bucket.Prefix+name+"/"+file, content, size,
-			minio.PutObjectOptions{ContentType: "application/octet-stream"})
-		return s.explain(err)
+		return s.explain(s.bucket.UploadInParts(ctx, s.bucket.Prefix+name+"/"+file, content, size))
 	}
 
 	if err = put(logFile, strings.NewReader(label), int64(len(label))); err == nil {
@@ -156,7 +154,7 @@ func (s *S3) list(ctx context.Context, prefix string) iter.Seq[minio.ObjectInfo]
 
 // at returns another prefix in the same bucket.
 func (s *S3) at(prefix string) *s3.Bucket {
-	return &s3.Bucket{Client: s.bucket.Client, Name: s.bucket.Name, Prefix: prefix}
+	return s3.NewBucket(s.bucket.Client, s.bucket.Name, prefix)
 }
 
 // Open implements Target.

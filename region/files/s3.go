@@ -35,9 +35,7 @@ func (s s3Bucket) explain(err error) error {
 
 // Put implements Bucket.
 func (s s3Bucket) Put(ctx context.Context, name string, content io.Reader, size int64) error {
-	_, err := s.PutObject(ctx, s.Name, s.Prefix+
-		name, content, size, minio.PutObjectOptions{ContentType: "application/octet-stream"})
-	return s.explain(err)
+	return s.explain(s.Upload(ctx, s.Prefix+name, content, size))
 }
 
 // Create implements Bucket.

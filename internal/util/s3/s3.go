@@ -8,6 +8,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"golang.org/x/sync/semaphore"
 )
 
 // Config has the address of an S3-compatible store and the credentials for it.
@@ -31,6 +32,13 @@ type Bucket struct {
 
 	Name   string
 	Prefix string // "" or with a slash at its end
+
+	multipart *semaphore.Weighted // see maxMultipart
+}
+
+// NewBucket returns a bucket of the store that a client connects to.
+func NewBucket(client *minio.Client, name, prefix string) *Bucket {
+	return &Bucket{Client: client, Name: name, Prefix: prefix, multipart: semaphore.NewWeighted(maxMultipart)}
 }
 
 // amazon is the endpoint that finds the region of each bucket.
@@ -81,5 +89,5 @@ func Open(cfg Config) (*Bucket, error) {
 	if prefix != "" {
 		prefix += "/"
 	}
-	return &Bucket{Client: client, Name: at.Host, Prefix: prefix}, nil
+	return NewBucket(client, at.Host, prefix), nil
 }

@@ -42,7 +42,7 @@ func ForEach(t *testing.T, test func(*testing.T, *Store)) {
 	}
 }
 
-// Store is a server with one bucket. It takes no multipart uploads.
+// Store is a server with one bucket. It takes one multipart upload per key, with its parts in order.
 type Store struct {
 	// Before, if set, is called before each request is served.
 	Before func(*http.Request)
@@ -50,6 +50,7 @@ type Store struct {
 	quirks  Quirks
 	mu      sync.Mutex
 	objects map[string]object
+	parts   map[string][]byte // of incomplete uploads, by key
 }
 
 type object struct {
@@ -62,7 +63,9 @@ type object struct {
 const bucket = "chat"
 
 // New returns an empty store.
-func New(quirks Quirks) *Store { return &Store{quirks: quirks, objects: make(map[string]object)} }
+func New(quirks Quirks) *Store {
+	return &Store{quirks: quirks, objects: make(map[string]object), parts: make(map[string][]byte)}
+}
 
 // Bucket returns a client of the store. It uses no network, so it works in a bubble.
 func (s *Store) Bucket(t *testing.T) *s3.Bucket {
@@ -74,7 +77,7 @@ func (s *Store) Bucket(t *testing.T) *s3.Bucket {
 		Transport: s,
 	})
 	require.NoError(t, err)
-	return &s3.Bucket{Client: client, Name: bucket, Prefix: "parley/"}
+	return s3.NewBucket(client, bucket, "parley/")
 }
 
 // Keys returns the keys of all objects, sorted.
@@ -131,6 +134,8 @@ func (s *Store) serve(w http.ResponseWriter, r *http.Request, body []byte) {
 	listsUploads := r.URL.Query().Has("uploads")
 	isConditional := r.Method == http.MethodPut && r.Header.Get("If-None-Match") != ""
 	switch {
+	case listsUploads && r.Method == http.MethodPost, r.URL.Query().Has("uploadId"):
+		s.serveMultipart(w, r, key, body)
 	case listsUploads && s.quirks.RefusesUploadListings, isConditional && s.quirks.RefusesConditions:
 		refuse(w, http.StatusNotImplemented, minio.NotImplemented)
 	case isConditional && exists && !s.quirks.IgnoresConditions:
@@ -151,6 +156,23 @@ func (s *Store) serve(w http.ResponseWriter, r *http.Request, body []byte) {
 		refuse(w, http.StatusNotFound, minio.NoSuchKey)
 	default:
 		http.ServeContent(w, r, "", o.LastModified, bytes.NewReader(o.content))
+	}
+}
+
+func (s *Store) serveMultipart(w http.ResponseWriter, r *http.Request, key string, body []byte) {
+	content := s.parts[key]
+	delete(s.parts, key)
+
+	switch {
+	case r.Method == http.MethodPut:
+		s.parts[key] = slices.Concat(content, body)
+	case r.Method == http.MethodDelete:
+		w.WriteHeader(http.StatusNoContent)
+	case r.URL.Query().Has("uploads"):
+		_, _ = io.WriteString(w, "<Result><UploadId>1</UploadId></Result>") // a recorder never fails
+	default:
+		s.objects[key] = object{key, len(content), time.Now(), content}
+		_, _ = io.WriteString(w, "<Result><Bucket>"+bucket+"</Bucket></Result>")
 	}
 }
 
