@@ -87,7 +87,9 @@ type Files struct {
 	copied   atomic.Int64 // bytes of copies since copies were last removed
 	warned   atomic.Int64 // when a failure of the bucket was logged, in Unix seconds
 
-	thumbnails *picture.Cache
+	thumbnails    *picture.Cache
+	thumbnailJobs thumbnailJobs
+
 	writeCheck writeCheck
 	damage     *damageTracker
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/event"
@@ -12,13 +13,17 @@ import (
 // Thumbnails are made on request, and cached only in memory. So there is nothing to replicate, charge, back up or
 // erase, and whoever can't open a file can't get its thumbnail.
 
+// thumbnailWait bounds the wait for the decoder. It is enough for an album of photos on a small node.
+const thumbnailWait = 30 * time.Second
+
 var errDecoderBusy = errors.New("the image decoder is busy")
 
 // Thumbnail returns a smaller JPEG or PNG of a file and content that Open has returned, without metadata and already
 // rotated. It doesn't read content. It returns nil if the original must be served instead, and an error if a later call
 // may succeed.
 //
-// Clients take turns with each other and with uploads. A client's name must not contain a colon.
+// Concurrent calls for a file share one decode, which ends when all their contexts have. Clients take turns with each
+// other and with uploads. A client's name must not contain a colon.
 func (f *Files) Thumbnail(ctx context.Context, client string, file event.File, content Object) ([]byte, error) {
 	_, isRemote := content.(*remoteFile) // this region may not store anything of a streamed file
 	if isRemote || !picture.NeedsThumbnail(file) {
@@ -35,20 +40,56 @@ func (f *Files) cachedOrNewThumbnail(ctx context.Context, client string, file ev
 		return small, "cached", nil
 	}
 
-	if !f.acquireDecoder(ctx, client) {
-		return nil, "busy", errDecoderBusy
-	}
-	defer f.decodes.Release(client)
-	if small, ok := f.thumbnails.Get(file.ID); ok { // all members of a room ask at once
+	job := f.thumbnailJobs.join(file.ID)
+	defer f.thumbnailJobs.leave(file.ID)
+	if small, ok := f.thumbnails.Get(file.ID); ok { // an earlier job has just ended
 		return small, "cached", nil
 	}
 
-	small, err := f.makeThumbnail(ctx, file)
-	if err != nil {
-		return nil, "failed", err
+	result := "cached"
+	if f.startThumbnail(ctx, client, file, job) {
+		result = "made"
 	}
-	f.thumbnails.Add(file.ID, small)
-	return small, "made", nil
+	if !job.hasStarted() {
+		return nil, "busy", errDecoderBusy
+	}
+
+	select {
+	case <-job.done:
+	case <-ctx.Done():
+		return nil, "busy", ctx.Err()
+	}
+	if job.err != nil {
+		return nil, "failed", job.err
+	}
+	return job.small, result, nil
+}
+
+// startThumbnail waits until a job starts, and reports whether this request has started it. Each request waits for its
+// own client's turn, so a client with a long queue doesn't delay a file for the others.
+func (f *Files) startThumbnail(ctx context.Context, client string, file event.File, job *thumbnailJob) bool {
+	ctx, cancel := context.WithTimeout(ctx, thumbnailWait)
+	defer cancel()
+	defer context.AfterFunc(job.queued, cancel)()
+
+	if f.decodes.Acquire(ctx, client) != nil {
+		return false
+	}
+	if job.hasStarted() { // the pool has one slot, so no other request can start it now
+		f.decodes.Release(client)
+		return false
+	}
+
+	job.dequeue()
+	go func() {
+		defer close(job.done)
+		defer f.decodes.Release(client)
+		job.small, job.err = f.makeThumbnail(job.wanted, file)
+		if job.err == nil {
+			f.thumbnails.Add(file.ID, job.small)
+		}
+	}()
+	return true
 }
 
 // makeThumbnail reads a file for picture.Thumbnail. The caller holds a slot in Files.decodes.

@@ -22,6 +22,8 @@ const (
 	// yieldAfter is how long a download may be blocked by its client while another download waits for a slot. A player
 	// that has paused for longer continues with a range request.
 	yieldAfter = 5 * time.Second
+	// hurryAfter is how long a download waits for a slot before it ends the optional wait of another.
+	hurryAfter = 10 * time.Second
 	// maxRanges bounds the byte ranges of a download. Each is a request to the bucket or to another region.
 	maxRanges = 8
 )
@@ -40,11 +42,13 @@ type downloads struct {
 // the bucket or another region, which have their own limits.
 type download struct {
 	http.ResponseWriter
-	all     *downloads
-	address string // its key in places
-	timeout time.Duration
+	all       *downloads
+	address   string // its key in places
+	timeout   time.Duration
+	requested time.Time
 
-	writingSince time.Time // zero between two writes; guarded by downloads.mu
+	writingSince time.Time          // zero between two writes; guarded by downloads.mu
+	hurry        context.CancelFunc // set during an optional wait; guarded by downloads.mu
 }
 
 func newDownloads(f Files) *downloads {
@@ -57,13 +61,15 @@ func newDownloads(f Files) *downloads {
 func (a *downloads) begin(w http.ResponseWriter, r *http.Request, timeout time.Duration) *download {
 	from, _ := netip.ParseAddrPort(r.RemoteAddr) // clients without an address count as one address
 	address := hex.EncodeToString(transport.AddressGroup(from.Addr()).Addr().AsSlice())
-	d := &download{ResponseWriter: w, all: a, address: address, timeout: timeout}
+	d := &download{ResponseWriter: w, all: a, address: address, timeout: timeout, requested: time.Now()}
 
 	if shortage := a.places.TryAcquire(d.address); shortage != nil {
-		endStalled := func() { a.endStalled(d.address, errors.Is(shortage, share.ErrPoolFull)) }
+		isFull := errors.Is(shortage, share.ErrPoolFull)
+		endStalled := func() { a.endStalled(d.address, isFull) }
 		endStalled()
 		defer time.AfterFunc(yieldAfter, endStalled).Stop() // for downloads that have only just stalled
 		defer time.AfterFunc(2*yieldAfter, endStalled).Stop()
+		defer time.AfterFunc(hurryAfter, func() { a.hurryOne(d.address, isFull) }).Stop()
 
 		ctx, cancel := context.WithTimeout(r.Context(), downloadWait)
 		defer cancel()
@@ -88,6 +94,40 @@ func (a *downloads) endStalled(address string, ofAll bool) {
 			d.setDeadline(time.Now())
 		}
 	}
+}
+
+// hurryOne ends the optional wait of one download of an address, or of any address, so that its slot is soon free.
+func (a *downloads) hurryOne(address string, ofAll bool) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	for d := range a.active {
+		if (ofAll || d.address == address) && d.hurry != nil {
+			d.hurry()
+			d.hurry = nil
+			return
+		}
+	}
+}
+
+// optionalWait returns a context for something that the download can do without, such as a thumbnail. The context ends
+// early if another download is about to be refused. The caller must call stop.
+func (d *download) optionalWait(ctx context.Context) (_ context.Context, stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	d.setHurry(cancel)
+	if time.Since(d.requested) >= hurryAfter { // its slot may have been freed for those that still wait
+		cancel()
+	}
+
+	return ctx, func() {
+		d.setHurry(nil)
+		cancel()
+	}
+}
+
+func (d *download) setHurry(hurry context.CancelFunc) {
+	d.all.mu.Lock()
+	defer d.all.mu.Unlock()
+	d.hurry = hurry
 }
 
 func (d *download) end() {

@@ -164,7 +164,9 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	etag := id
 	isCacheable := !files.IsPrivate(r.PathValue("signature"))
 	if strings.HasSuffix(r.Pattern, "/thumbnail") {
-		small, err := h.files.Thumbnail(r.Context(), download.address, file, content)
+		ctx, stop := download.optionalWait(r.Context())
+		small, err := h.files.Thumbnail(ctx, download.address, file, content)
+		stop()
 		if errors.Is(err, keyring.ErrCorrupt) {
 			writeError(w, refusalOf(err))
 			return
