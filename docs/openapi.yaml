@@ -2384,4 +2384,4 @@ components:
         code: { type: string, description: A client protocol error code }
         field: { type: string, description: The form field that an error about an account belongs to }
         retry_ms: { $ref: '#/components/schemas/ms' }
-        reason: { type: string, description: 'With the code `unavailable`, as in the `error` frame' }
+        reason: { type: string, description: 'With the code `unavailable`, as in the `error` frame. Routes for accounts also have `busy`: the request had no effect and counts toward no limit on attempts, so repeat it after `retry_ms`' }

@@ -8,7 +8,7 @@
 //     Only registration says that a name is taken, and only to someone who may register.
 //   - Attempts are limited per account and per address, on each node. A browser that has presented the current
 //     password is limited apart from strangers, and passkeys only by address, so guessing locks neither out.
-//   - Hashing takes at most half of the CPUs, and addresses take turns.
+//   - Hashing takes at most half of the CPUs, and addresses take turns. An attempt that gets no turn doesn't count.
 //   - A session alone cannot change a password, passkey or e-mail address: that takes a recent proof of a credential.
 //   - A passkey needs user verification and a configured origin. Its challenge works once, in its own region.
 //   - A terminal's code works once, and only for the terminal whose link the user approved.

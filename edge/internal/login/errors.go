@@ -17,6 +17,7 @@ import (
 type refusal struct {
 	code    string // of the client protocol
 	field   string // of the request, or ""
+	reason  string // as in wire.Error
 	message string
 	retry   time.Duration
 }

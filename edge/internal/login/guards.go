@@ -1,6 +1,7 @@
 package login
 
 import (
+	"errors"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -18,17 +19,19 @@ func enabled(serve action) action {
 }
 
 // limited guards an action as enabled does, and counts the attempt toward the limit of its address. The attempt is
-// refunded if the action sets call.isUntried, or succeeds without setting call.isCharged.
+// refunded if the node is too busy to check it, or the action sets call.isUntried, or succeeds without setting
+// call.isCharged.
 func (h *Handler) limited(serve action) action {
 	return enabled(func(c *call) (any, error) {
 		address := c.addressGroup()
 		perMinute := c.cfg.AttemptsPerAddress
-		if err := tooManyAttempts(h.throttle.admit(address, perMinute, time.Now())); err != nil {
+		if err := h.throttle.beginAttempt(address, perMinute, time.Now()); err != nil {
 			return nil, err
 		}
+		defer h.throttle.endAttempt(address)
 
 		body, err := serve(c)
-		if c.isUntried || (err == nil && !c.isCharged) {
+		if errors.Is(err, errBusy) || c.isUntried || (err == nil && !c.isCharged) {
 			h.throttle.forgive(address, perMinute)
 		}
 		return body, err

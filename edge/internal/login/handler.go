@@ -160,7 +160,7 @@ func (h *Handler) route(pattern string, p policy.Policy, serve action) api.Route
 func (h *Handler) respond(c *call, body any, err error) (result string) {
 	if err != nil {
 		r := h.refusalFor(c, err)
-		e := &wire.Error{Code: r.code, Message: r.message, RetryMS: r.retry.Milliseconds()}
+		e := &wire.Error{Code: r.code, Message: r.message, RetryMS: r.retry.Milliseconds(), Reason: r.reason}
 		api.WriteFieldError(c.w, r.field, e)
 		return r.code
 	}

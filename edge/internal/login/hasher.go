@@ -42,8 +42,10 @@ const (
 	maxQueued, maxQueuedPerAddress, maxWait = 512, 64, 5 * time.Second
 )
 
+// errBusy refuses a request before it has had any effect. Its reason tells clients that they can repeat it.
 var errBusy = &refusal{
 	code:    wire.CodeUnavailable,
+	reason:  "busy",
 	message: "The server is busy. Try again in a moment.",
 	retry:   maxWait,
 }

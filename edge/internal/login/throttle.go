@@ -30,6 +30,7 @@ type throttle struct {
 
 	mu       sync.Mutex
 	accounts *simplelru.LRU // of guesses
+	pending  map[string]int // attempts in progress, by address
 }
 
 // guesses are the attempts on an account since the last success.
@@ -40,7 +41,7 @@ type guesses struct {
 
 func newThrottle() *throttle {
 	accounts, _ := simplelru.NewLRU(maxThrottled, nil) // the size is valid
-	return &throttle{accounts: accounts, rates: limits.NewThrottle(burstTime)}
+	return &throttle{accounts: accounts, pending: make(map[string]int), rates: limits.NewThrottle(burstTime)}
 }
 
 // admitGuess counts an attempt on an account, whether or not it exists, or returns how long it has to wait.
@@ -79,6 +80,34 @@ func (t *throttle) admit(key string, perMinute int, now time.Time) (wait time.Du
 		return 0
 	}
 	return t.rates.Take(key, time.Minute/time.Duration(perMinute), now)
+}
+
+// beginAttempt counts an attempt from an address, or returns its refusal. That is errBusy while the address has
+// attempts in progress, because those may yet be forgiven. endAttempt must follow a success.
+func (t *throttle) beginAttempt(address string, perMinute int, now time.Time) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	wait := t.admit(address, perMinute, now)
+	switch {
+	case wait == 0:
+		t.pending[address]++
+		return nil
+	case t.pending[address] > 0:
+		return errBusy
+	}
+	return tooManyAttempts(wait)
+}
+
+// endAttempt records that an attempt was forgiven, or counts for good.
+func (t *throttle) endAttempt(address string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.pending[address]--
+	if t.pending[address] == 0 {
+		delete(t.pending, address)
+	}
 }
 
 // forgive refunds one admitted attempt. The other attempts still count, or an attacker could reset the count by signing

@@ -23,6 +23,7 @@ type server struct {
 	*httptest.Server
 	status  atomic.Int32 // of requests with a token
 	signIns atomic.Int32
+	busy    atomic.Int32 // how many more sign-ins it refuses
 }
 
 func newServer(t *testing.T) *server {
@@ -35,6 +36,10 @@ func newServer(t *testing.T) *server {
 		var body struct{ Password, Code, Verifier, Device string }
 		assert.NoError(t, json.NewDecoder(r.Body).Decode(&body))
 		assert.Contains(t, body.Device, "parley chat")
+		if s.busy.Add(-1) >= 0 {
+			http.Error(w, `{"detail":"Busy.","reason":"busy","retry_ms":1}`, http.StatusServiceUnavailable)
+			return
+		}
 		if body.Password != "correct" && body.Code != "code-"+oauth2.S256ChallengeFromVerifier(body.Verifier) {
 			http.Error(w, `{"detail":"That isn't right."}`, http.StatusBadRequest)
 			return
@@ -180,4 +185,13 @@ func TestWithoutABrowserTheUserPastesTheCode(t *testing.T) {
 	}
 	requireToken(t, l, "")
 	require.Contains(t, out.String(), "Signed in as alice.")
+}
+
+func TestASignInIsRepeatedWhileTheServerIsBusy(t *testing.T) {
+	s := newServer(t)
+	l, _ := newLogin(t, s.URL, "correct")
+	s.busy.Store(25)
+	_, err := l.Token(t.Context(), "alice")
+	require.ErrorContains(t, err, "Busy.", "the repeats are bounded")
+	requireToken(t, l, "alice")
 }

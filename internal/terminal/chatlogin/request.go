@@ -8,12 +8,18 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"time"
+
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // maxResponse bounds a response, in bytes.
 const maxResponse = 64 << 10
+
+// maxRepeats bounds the repeats of a request while the server is busy. They take about two minutes.
+const maxRepeats = 20
 
 // httpClient follows no redirects, which would send a password somewhere else.
 var httpClient = &http.Client{
@@ -23,8 +29,10 @@ var httpClient = &http.Client{
 
 // refusal is an error response of the server.
 type refusal struct {
-	status int
-	Detail string `json:"detail"`
+	status  int
+	Detail  string `json:"detail"`
+	Reason  string `json:"reason"`
+	RetryMS int64  `json:"retry_ms"`
 }
 
 func (r *refusal) Error() string {
@@ -36,8 +44,28 @@ func hasStatus(err error, status int) bool {
 	return errors.As(err, &r) && r.status == status
 }
 
-// request sends body as JSON, and decodes the response into result. token, body and result are optional.
+// request sends body as JSON, and decodes the response into result. token, body and result are optional. It
+// repeats a request that the server was too busy to look at.
 func (l *Login) request(ctx context.Context, method, path, token string, body, result any) error {
+	for repeats := 0; ; repeats++ {
+		err := l.requestOnce(ctx, method, path, token, body, result)
+		refused, isRefused := errors.AsType[*refusal](err)
+		if !isRefused || refused.Reason != "busy" || repeats == maxRepeats {
+			return err
+		}
+
+		if repeats == 0 {
+			l.printf("The server is busy. Retrying...\n")
+		}
+		delay := max(time.Duration(refused.RetryMS)*time.Millisecond, time.Millisecond)
+		delay += rand.N(delay / 2) //nolint:gosec // jitter
+		if !retry.Sleep(ctx, delay) {
+			return ctx.Err()
+		}
+	}
+}
+
+func (l *Login) requestOnce(ctx context.Context, method, path, token string, body, result any) error {
 	var content bytes.Buffer
 	if body != nil {
 		if err := json.NewEncoder(&content).Encode(body); err != nil {

@@ -139,9 +139,10 @@ export function newCredential(methods, label) {
      * @param {{user?: string, link?: string}} body
      */
     async submit(path, body) {
-      const send = (/** @type {object} */ credential) => call('POST', path, { body: { ...body, ...credential } });
+      const send = (/** @type {object} */ credential) =>
+        call('POST', path, { body: { ...body, ...credential }, form: password.el });
       if (!isPasskey) return send({ password: password.input.value });
-      const passkey = await createPasskey('/v1/passkeys/creation-options', { body });
+      const passkey = await createPasskey('/v1/passkeys/creation-options', { body, form: password.el });
       return send({ passkey }).catch((error) => {
         if (error.field) discardPasskey(methods, passkey.credential.id); // after other errors, it may have been saved
         throw error;

@@ -29,7 +29,7 @@ export function canUsePasskeys({ passkey_domain: domain }) {
 /**
  * Has the user create a passkey.
  * @param {string} path the route that returns the options
- * @param {{body: object, token?: string}} request
+ * @param {{body: object, token?: string, form?: Element}} request
  * @returns {Promise<Passkey>}
  */
 export async function createPasskey(path, request) {

@@ -27,9 +27,10 @@ export class Proof {
   /**
    * Exchanges a password or a passkey for a proof.
    * @param {object} credential
+   * @param {Element} form
    */
-  async obtain(credential) {
-    ({ proof: this.#value } = await call('POST', '/v1/account/proof', { token: this.#token, body: credential }));
+  async obtain(credential, form) {
+    ({ proof: this.#value } = await call('POST', '/v1/account/proof', { token: this.#token, body: credential, form }));
   }
 
   /**
@@ -40,7 +41,7 @@ export class Proof {
   async require(account) {
     if (this.#value) return true;
     const confirm = async (/** @type {object} */ credential) => {
-      await this.obtain(credential);
+      await this.obtain(credential, box);
       box.close();
     };
     const password = passwordField('Password', { autofocus: true });
@@ -62,12 +63,13 @@ export class Proof {
    * @param {string} method
    * @param {string} path
    * @param {object} [body]
+   * @param {Element} [form]
    * @returns {Promise<{pending?: boolean} | null>}
    */
-  async send(account, method, path, body) {
+  async send(account, method, path, body, form) {
     while (await this.require(account)) {
       try {
-        return await call(method, path, { token: this.#token, proof: this.#value, body });
+        return await call(method, path, { token: this.#token, proof: this.#value, body, form });
       } catch (error) {
         if (!(error instanceof AccountError && error.field === 'proof')) throw error;
         this.#value = ''; // it has expired

@@ -20,7 +20,7 @@ export function forgotPassword(screens, user) {
   }
   const username = usernameField('Username or email', { value: user, autofocus: true });
   const form = accountForm('Send reset link', async () => {
-    await call('POST', '/v1/login/forgot', { body: { user: username.input.value.trim() } });
+    await call('POST', '/v1/login/forgot', { body: { user: username.input.value.trim() }, form });
     screens.show('Check your email',
       h('p', {}, 'If this account has a recovery email address, a reset link is on its way.'),
       h('p', { class: 'hint' }, 'No email? Check your spam folder, or ask an administrator for a reset link.'),
@@ -42,7 +42,7 @@ export function resetCredentials(screens, link, user, isNew = false) {
     screens.app.tab.set('link', null);
     if (!isNew) screens.app.tab.set('review', user);
     const password = credential.password();
-    const token = password && await signInWithPassword(user, password).catch(() => '');
+    const token = password && await signInWithPassword(user, password, form).catch(() => '');
     if (token) screens.app.onToken(token);
     else screens.signIn({ user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
   }, knownUsername(user), ...credential.fields);
@@ -62,7 +62,7 @@ export function resetCredentials(screens, link, user, isNew = false) {
  */
 export function confirmEmail(screens, link, user) {
   const form = accountForm('Confirm email', async () => {
-    const { email } = await call('POST', '/v1/login/email', { body: { link } });
+    const { email } = await call('POST', '/v1/login/email', { body: { link }, form });
     screens.app.tab.set('link', null);
     screens.show('Email confirmed', h('p', {}, 'Reset links will go to ', h('strong', {}, email), '.'),
       button('Continue to Parley', () => screens.leave(), 'primary'));

@@ -141,10 +141,11 @@ class AccountDialog {
         if (current) {
           // The server calls both fields "password". The first one with that name gets the error.
           current.input.dataset.field = 'password';
-          if (current.input.value) await this.#proof.obtain({ password: current.input.value });
+          if (current.input.value) await this.#proof.obtain({ password: current.input.value }, box);
           delete current.input.dataset.field;
         }
-        const saved = await this.#proof.send(account, 'PUT', '/v1/account/password', { password: next.input.value });
+        const body = { password: next.input.value };
+        const saved = await this.#proof.send(account, 'PUT', '/v1/account/password', body, box);
         if (!saved) return;
         box.close();
         await this.#password.run(async () => {

@@ -24,7 +24,7 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const password = passwordField('Password');
   password.el.append(button('Forgot password?', () => screens.forgotPassword(username.input.value), 'link aside'));
   const form = accountForm('Sign in', async () => {
-    app.onToken(await signInWithPassword(username.input.value.trim(), password.input.value));
+    app.onToken(await signInWithPassword(username.input.value.trim(), password.input.value, form));
   }, username.el, password.el);
   const error = /** @type {HTMLElement} */ (form.querySelector('.problem'));
   error.textContent = problem;
@@ -32,7 +32,7 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const usePasskey = async (/** @type {Passkey | Promise<Passkey>} */ chosen) => {
     error.textContent = '';
     try {
-      const session = await call('POST', '/v1/login/passkey', { body: { passkey: await chosen } });
+      const session = await call('POST', '/v1/login/passkey', { body: { passkey: await chosen }, form });
       app.onToken(COOKIE + session.user);
     } catch (failure) {
       error.textContent = /** @type {Error} */ (failure).message;
@@ -66,9 +66,10 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
  * Starts a session, and returns the token that presents its cookie.
  * @param {string} user
  * @param {string} password
+ * @param {Element} form
  */
-export async function signInWithPassword(user, password) {
-  const session = await call('POST', '/v1/login/password', { body: { user, password } });
+export async function signInWithPassword(user, password, form) {
+  const session = await call('POST', '/v1/login/password', { body: { user, password }, form });
   return COOKIE + session.user;
 }
 

@@ -4,6 +4,7 @@ import { explainAccount } from '../shared/errors.mjs';
 import { transfer } from '../shared/transfer.mjs';
 
 const TIMEOUT = 30_000; // ms; registration waits for all regions
+const MAX_REPEATS = 20; // while the server is too busy to check a password: about two minutes
 
 /**
  * @typedef {object} Link what a one-time link or an invitation is for
@@ -19,24 +20,54 @@ const TIMEOUT = 30_000; // ms; registration waits for all regions
 
 /** A failed request. The message is a sentence for the user. */
 export class AccountError extends Error {
-  /** @param {{code?: string, field?: string, detail?: string}} problem */
-  constructor({ code = '', field = '', detail = '' }) {
+  /** @param {{code?: string, field?: string, detail?: string, reason?: string, retry_ms?: number}} problem */
+  constructor({ code = '', field = '', detail = '', reason = '', retry_ms: delay = 0 }) {
     super(explainAccount({ code, message: detail }));
     this.code = code;
     /** The part of the request that was rejected, or "". */
     this.field = field;
+    /** After how many ms the request can be repeated, or 0 if that is unsafe or pointless. */
+    this.repeatAfter = reason === 'busy' ? delay : 0;
   }
 }
 
 /**
- * Sends a request, and returns the JSON of the response, or an empty object if it has no body.
+ * @typedef {object} Request
+ * @property {object} [body]
+ * @property {string} [token]
+ * @property {string} [proof] required to change credentials
+ * @property {{isConnected: boolean}} [form] that has made the request, which isn't repeated once the user has left it
+ */
+
+/**
+ * Sends a request, and returns the JSON of the response, or an empty object if it has no body. It repeats a request
+ * that the server was too busy to look at.
  * @param {string} method
  * @param {string} path
- * @param {{body?: object, token?: string, proof?: string}} [request] proof is required to change credentials
+ * @param {Request} [request]
  * @returns {Promise<any>}
  * @throws {AccountError}
  */
-export async function call(method, path, { body, token, proof } = {}) {
+export async function call(method, path, request = {}) {
+  for (let repeats = 0; ; repeats++) {
+    try {
+      return await callOnce(method, path, request);
+    } catch (error) {
+      const delay = error instanceof AccountError ? error.repeatAfter : 0;
+      if (delay === 0 || repeats === MAX_REPEATS) throw error;
+
+      await new Promise((resolve) => { setTimeout(resolve, delay * (1 + Math.random() / 2)); });
+      if (request.form?.isConnected === false) throw error;
+    }
+  }
+}
+
+/**
+ * @param {string} method
+ * @param {string} path
+ * @param {Request} request
+ */
+async function callOnce(method, path, { body, token, proof }) {
   const headers = new Headers();
   if (body) headers.set('Content-Type', 'application/json');
   if (token) headers.set('Authorization', `Bearer ${token}`);
