@@ -252,3 +252,19 @@ func TestClientTalksToARealServer(t *testing.T) {
 	<-p.ended
 	require.True(t, websocket.IsCloseError(p.err, websocket.CloseNormalClosure), "%v", p.err)
 }
+
+func TestProgressExtendsTheWaitForAWelcome(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, _ *Client, _ *record) {
+		p := s.accept()
+		hello := next[*wire.Hello](p)
+		for range 10 {
+			time.Sleep(3 * time.Second) // virtual time
+			p.send(&wire.Progress{})
+		}
+
+		refusedAt := time.Now()
+		p.send(&wire.Error{Re: hello.ID, Code: wire.CodeUnavailable, RetryMS: 7000})
+		s.accept()
+		require.Equal(t, 7*time.Second, time.Since(refusedAt))
+	})
+}

@@ -12,6 +12,7 @@
 //   - A node that is silent while a message waits gets a ping, and is left for another if it does not answer that
 //     either.
 //   - The client waits as long as the server asks before it sends or connects again.
+//   - A repeated Watch or Unwatch never undoes a later one.
 //   - Post and Send refuse text for an end-to-end encrypted conversation. Package e2e encrypts it.
 //   - After the first welcome, no message, request or file is sent as another user, whatever Config.Token returns.
 //   - No handler is called after Close, unless a handler has called it. A handler never waits for its own client.
@@ -20,9 +21,9 @@
 //
 // Nothing is stored on disk: the application saves ResumeState and passes it to the next Config. Without that, a
 // conversation begins after the head that the server reports, which Handlers.Conversation receives, or with the first
-// live event of each origin before that. Use History for earlier events. Requests other than messages are not
-// repeated. Two events with the same From and Key are one message that two regions have accepted; the application must
-// merge them.
+// live event of each origin before that. Use History for earlier events. Requests other than messages are repeated
+// only after rate_limited. Two events with the same From and Key are one message that two regions have accepted; the
+// application must merge them.
 //
 // # Edge cases and reasons
 //

@@ -13,22 +13,14 @@ import (
 // Watch makes Handlers.Notice receive the presence of users, and each change of it, as one *wire.Presence for each
 // user. The client restores this after a reconnect.
 func (c *Client) Watch(ctx context.Context, users ...string) error {
-	if _, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Watch{ID: c.newID(), Users: users})); err != nil {
-		return err
-	}
-
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for _, user := range users {
-		c.watched[user] = struct{}{}
-	}
-	return nil
+	_, err := replyAs[*wire.OK](c.ask(ctx, c.watchRequest(watchChange{users: users, isOn: true})))
+	return err
 }
 
-// Unwatch ends a Watch.
+// Unwatch ends a Watch, including one that is waiting to be repeated.
 func (c *Client) Unwatch(ctx context.Context, users ...string) error {
 	c.removeWatched(users)
-	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Unwatch{ID: c.newID(), Users: users}))
+	_, err := replyAs[*wire.OK](c.ask(ctx, c.watchRequest(watchChange{users: users})))
 	return err
 }
 
@@ -71,8 +63,20 @@ func (c *Client) restoreSession() {
 // restoreWatches watches users again, in a request that is not sent before the time after. If the server refuses the
 // request because of some users, restoreWatches repeats it in halves until it has found these users, and removes them.
 func (c *Client) restoreWatches(users []string, after time.Time) {
-	f := &wire.Watch{ID: c.newID(), Users: users}
-	r := &request{id: f.ID, msg: wire.AppendClient(nil, f), isThrottled: true, notBefore: after}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	users = slices.DeleteFunc(slices.Clone(users), func(user string) bool {
+		_, isWatched := c.watched[user]
+		return !isWatched
+	})
+	if len(users) == 0 {
+		return
+	}
+
+	r := c.watchRequest(watchChange{users: users, isOn: true})
+	r.isThrottled = true
+	r.notBefore = after
 	r.answer = func(_ wire.ServerFrame, err error) {
 		var refusal *wire.Error
 		switch {
@@ -87,5 +91,6 @@ func (c *Client) restoreWatches(users []string, after time.Time) {
 		}
 	}
 
-	c.putUnbounded(r)
+	c.queue.list = append(c.queue.list, r)
+	c.wakeWriter()
 }

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -45,5 +46,47 @@ func TestWatchesSurviveReconnect(t *testing.T) {
 			require.ElementsMatch(t, watched, answered)
 			synctest.Wait()
 		}
+	})
+}
+
+func TestARepeatedWatchDoesNotUndoALaterUnwatch(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		p, _ := s.welcome(wire.Welcome{})
+		watch := func(users ...string) *wire.Watch {
+			go func() { assert.NoError(t, c.Watch(t.Context(), users...)) }()
+			return next[*wire.Watch](p)
+		}
+		unwatch := func(user string) {
+			go func() { assert.NoError(t, c.Unwatch(t.Context(), user)) }()
+			p.send(&wire.OK{Re: next[*wire.Unwatch](p).ID})
+			synctest.Wait()
+		}
+		shed := func(f *wire.Watch) {
+			p.send(&wire.Error{Re: f.ID, Code: wire.CodeRateLimited, RetryMS: 500})
+			synctest.Wait()
+		}
+		expect := func(users ...string) *wire.Watch {
+			f := next[*wire.Watch](p)
+			require.Equal(t, users, f.Users)
+			return f
+		}
+
+		shed(watch("waiting"))
+		unwatch("waiting")
+		unanswered := watch("unanswered")
+		unwatch("unanswered")
+		shed(unanswered)
+		shed(watch("bob", "cem", "dan", "eve"))
+		unwatch("eve")
+		p.send(&wire.OK{Re: expect("bob", "cem", "dan").ID})
+		synctest.Wait()
+
+		p.cut()
+		p, _ = s.welcome(wire.Welcome{})
+		restored := expect("bob", "cem", "dan")
+		unwatch("dan")
+		shed(restored)
+		unwatch("cem")
+		expect("bob")
 	})
 }

@@ -40,8 +40,9 @@ type request struct {
 	wasSent     bool      // sent at least once
 	sentAt      time.Time // when it was last sent
 	queuedAt    time.Time
-	node        string // of the latest welcome at queuedAt
-	// answer is called once, by the goroutine of run, unless the request is given up.
+	node        string       // of the latest welcome at queuedAt
+	watch       *watchChange // set for a watch or an unwatch
+	// answer is called once, by the goroutine of run or by overrideWatchesLocked, unless the request is given up.
 	answer func(wire.ServerFrame, error)
 }
 
@@ -100,6 +101,9 @@ func (q *queue) next(now time.Time) (r *request, wait time.Duration) {
 			q.sending[r.conv] = true
 		}
 
+		if r.watch != nil {
+			r.msg = r.watch.encode(r.id) // it may have lost users
+		}
 		r.isInFlight = true
 		r.wasSent = true
 		r.sentAt = now
@@ -140,10 +144,15 @@ func (r *request) stepAside(refusal *wire.Error) {
 	r.isInFlight = false
 }
 
+// indexAnswered returns the position of the request that f answers, or -1.
+func (q *queue) indexAnswered(f wire.ServerFrame) int {
+	return slices.IndexFunc(q.list, func(r *request) bool { return r.isInFlight && r.id == f.Answers() })
+}
+
 // takeAnswered removes and returns the request that f answers. A message that was refused temporarily stays in the
 // queue to be sent again, and so does any request that was refused by a rate limit.
 func (q *queue) takeAnswered(f wire.ServerFrame) *request {
-	i := slices.IndexFunc(q.list, func(r *request) bool { return r.isInFlight && r.id == f.Answers() })
+	i := q.indexAnswered(f)
 	if i < 0 {
 		return nil
 	}

@@ -39,6 +39,9 @@ func (c *Client) put(r *request) error {
 		return ErrBusy
 	}
 
+	if r.watch != nil {
+		c.overrideWatchesLocked(r.watch)
+	}
 	r.queuedAt = time.Now()
 	r.node = c.waits.node
 	c.queue.list = append(c.queue.list, r)
@@ -76,6 +79,7 @@ func (c *Client) next(l *connection) (*request, time.Duration) {
 // handleAnswer passes an answer to its request.
 func (c *Client) handleAnswer(f wire.ServerFrame) {
 	c.mu.Lock()
+	f = c.noteWatchLocked(f)
 	r := c.queue.takeAnswered(f)
 	if r != nil && r.isMessage() && time.Since(r.sentAt) < probeAfter {
 		c.patience = minPatience

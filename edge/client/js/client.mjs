@@ -164,17 +164,22 @@ export class Client {
   // request sends any frame of the protocol that has an answer, and resolves with that. It waits for a connection, and as long as
   // the server asks where there were too many. After a lost connection it fails with the code `lost`: the outcome is unknown.
   async request(frame) {
-    this.#session.sending(frame);
-    for (;;) {
-      await this.connected();
-      try {
-        const answer = await this.connection.request(frame);
-        this.#session.accepted(frame);
-        return answer;
-      } catch (error) {
-        if (error.code !== 'rate_limited') throw error;
-        await this.#pause(error);
+    const repeated = this.#session.begin(frame);
+    try {
+      for (let attempt = frame; ; attempt = repeated) {
+        await this.connected();
+        if (this.#session.isObsolete(attempt)) return { t: 'ok' };
+        try {
+          const answer = await this.connection.request(attempt);
+          this.#session.accepted(repeated);
+          return answer;
+        } catch (error) {
+          if (error.code !== 'rate_limited') throw error;
+          await this.#pause(error);
+        }
       }
+    } finally {
+      this.#session.end(repeated);
     }
   }
 

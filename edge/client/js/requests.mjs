@@ -61,7 +61,7 @@ export class Requests {
 
   /**
    * Resolves with the answer to a request. It fails if the server refuses it for good, or if the connection ends.
-   * @param {object} frame
+   * @param {object | (() => object | null)} frame a function returns the frame of each attempt, or null to stop
    * @param {{isStalled(): boolean, onUnavailable(): void}} [conversation] that a page is for
    * @returns {Promise<any>}
    */
@@ -88,10 +88,11 @@ export class Requests {
     return this.#pause(Math.min(RETRY_LONGEST, (first || RETRY_FIRST) * 2 ** failures));
   }
 
-  /** @param {object} frame */
+  /** @param {object | (() => object | null)} frame */
   #inTurn(frame) {
     return this.#turns.run(async () => {
-      const answer = this.isOver ? null : await this.#connection.request(frame);
+      const current = typeof frame === 'function' ? frame() : frame;
+      const answer = this.isOver || !current ? null : await this.#connection.request(current);
       if (this.isOver) throw new Error('The connection has ended');
       return answer;
     });

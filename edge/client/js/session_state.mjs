@@ -13,6 +13,40 @@ export class SessionState {
   #watched = new Set();
   /** @type {Map<string, any>} `mark` frames by conversation */
   #marks = new Map();
+  /** @type {Set<any>} copies of the `watch` and `unwatch` requests in progress */
+  #changes = new Set();
+
+  /**
+   * Notes the start of a request, and returns the frame with which to repeat it. A `watch` or `unwatch` loses the users
+   * of each later opposite request, so that repeating it undoes nothing.
+   * @param {any} frame
+   */
+  begin(frame) {
+    this.sending(frame);
+    if (!['watch', 'unwatch'].includes(frame.t) || !Array.isArray(frame.users)) return frame;
+
+    const isKept = (/** @type {string} */ user) => !frame.users.includes(user);
+    for (const earlier of this.#changes) if (earlier.t !== frame.t) earlier.users = earlier.users.filter(isKept);
+    const change = { ...frame };
+    this.#changes.add(change);
+    return change;
+  }
+
+  /**
+   * Reports whether later requests have left nothing to repeat.
+   * @param {any} frame a result of `begin`
+   */
+  isObsolete(frame) {
+    return this.#changes.has(frame) && frame.users.length === 0;
+  }
+
+  /**
+   * Notes the end of a request.
+   * @param {any} frame a result of `begin`
+   */
+  end(frame) {
+    this.#changes.delete(frame);
+  }
 
   /**
    * Notes a frame that the application is about to send.
@@ -33,7 +67,6 @@ export class SessionState {
    */
   accepted(frame) {
     if (frame.t === 'watch') for (const user of frame.users) this.#watched.add(user);
-    else if (frame.t === 'unwatch') this.sending(frame); // an earlier watch may have been answered meanwhile
   }
 
   /**
@@ -73,7 +106,10 @@ export class SessionState {
    */
   async #watch(users, requests) {
     try {
-      await requests.ask({ t: 'watch', users });
+      await requests.ask(() => {
+        const wanted = users.filter((user) => this.#watched.has(user));
+        return wanted.length > 0 ? { t: 'watch', users: wanted } : null;
+      });
     } catch {
       if (requests.isOver) return;
       if (users.length === 1) this.#watched.delete(users[0]);

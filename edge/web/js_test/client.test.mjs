@@ -246,6 +246,24 @@ test('whether others are there is known while the server tells', async () => {
   assert.deepEqual([t.socket.take('watch'), t.notices], [[], []]);
 });
 
+for (const code of ['rate_limited', 'unavailable']) {
+  test(`a watch that is refused as ${code} is repeated after retry_ms, but not on a later connection`, async () => {
+    const t = await Tab.start();
+    const refusal = { t: 'error', code, message: 'overloaded', retry_ms: 3000 };
+    await t.socket.answer('watch', refusal);
+    t.client.signals.watch(['bob']);
+    await t.time.pass(2999);
+    assert.deepEqual(t.socket.take('watch'), []);
+    await t.time.pass(1);
+    assert.deepEqual((await t.socket.answer('watch', refusal)).users, ['bob']);
+
+    await t.again();
+    await t.socket.answer('watch', { t: 'ok' });
+    await t.time.pass(3000);
+    assert.deepEqual(t.socket.take('watch'), []);
+  });
+}
+
 test('typing is told every few seconds, and shown for a few', async () => {
   const t = await Tab.start({ conversations: [conversation(), conversation({ id: OTHER })] });
   const told = () => t.socket.take('typing').map((f) => f.conv);

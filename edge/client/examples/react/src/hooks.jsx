@@ -36,10 +36,10 @@ async function read(client, frame, { signal, onUnavailable } = {}) {
     try {
       const response = await client.request(frame);
       return signal?.aborted ? null : response;
-    } catch ({ code }) {
+    } catch ({ code, retry_ms: requested = 0 }) {
       if (signal?.aborted || (code !== 'lost' && code !== 'unavailable')) break;
       if (code === 'unavailable') onUnavailable?.();
-      await new Promise((resolve) => { setTimeout(resolve, delay * (1 - Math.random() / 2)); });
+      await new Promise((resolve) => { setTimeout(resolve, Math.max(requested, delay * (1 - Math.random() / 2))); });
     }
   }
   return null;
@@ -52,6 +52,7 @@ export function useConversations(client) {
     if (!client) return undefined;
     let isLoading = false;
     let isStale = false;
+    const mounted = new AbortController();
     // The server counts and sorts, so the page only asks again after each change, one request at a time.
     async function reload() {
       isStale = true;
@@ -59,7 +60,7 @@ export function useConversations(client) {
       isLoading = true;
       while (isStale) {
         isStale = false;
-        const list = await read(client, { t: 'list', limit: 50 });
+        const list = await read(client, { t: 'list', limit: 50 }, { signal: mounted.signal });
         if (list) setConversations(list.conversations);
       }
       isLoading = false;
@@ -70,7 +71,11 @@ export function useConversations(client) {
       const isOfMembers = ['join', 'leave', 'role'].includes(kind); // the list shows no members
       if (!isOfMembers || text.split(' ').includes(client.connection.welcome?.user)) reload();
     }
-    return listen(client, { welcome: reload, conversation: reload, event, early: event, mark });
+    const stop = listen(client, { welcome: reload, conversation: reload, event, early: event, mark });
+    return () => {
+      mounted.abort();
+      stop();
+    };
   }, [client]);
   return conversations;
 }
@@ -182,16 +187,24 @@ export function useMembers(client, conv) {
     const raise = ({ from, upto }) => setMarks((marks) => (
       { ...marks, [from]: Cursor.max(marks[from] ?? new Map(), Cursor.parse(upto)) }
     ));
+    let loading;
     // Marks are pushed only while the client is connected, so each connection asks for them again.
     async function load() {
-      const page = await read(client, { t: 'members', conv });
+      loading?.abort();
+      loading = new AbortController();
+      const { signal } = loading;
+      const page = await read(client, { t: 'members', conv }, { signal });
       if (!page) return;
       page.marks?.forEach(raise);
-      const profiles = await read(client, { t: 'users', users: page.members.map(({ user }) => user) });
+      const profiles = await read(client, { t: 'users', users: page.members.map(({ user }) => user) }, { signal });
       if (profiles) setNames(Object.fromEntries(profiles.users.map(({ user, name }) => [user, name])));
     }
     load();
-    return listen(client, { welcome: load, mark: (mark) => mark.conv === conv && raise(mark) });
+    const stop = listen(client, { welcome: load, mark: (mark) => mark.conv === conv && raise(mark) });
+    return () => {
+      loading.abort();
+      stop();
+    };
   }, [client, conv]);
   return { names, marks };
 }
