@@ -7,6 +7,8 @@ import { explain, explainUpload } from '../shared/errors.mjs';
 import { transfer } from '../shared/transfer.mjs';
 
 export const MOST = 10; // files in one message
+const SHED_REPEATS = 10; // of a request for a URL that is rate-limited
+const OUTAGE_REPEATS = 1; // of one that is unavailable, which the user should soon hear about
 const FRESH = 3_600_000; // ms that a URL must remain valid
 
 export class Files {
@@ -123,13 +125,19 @@ export class Files {
     return (await asked).url;
   }
 
-  async #ask(conv, id) {
+  async #ask(conv, id, repeats = 0) {
     const { connection } = this.client;
     const base = connection.places.at.url;
     const lost = () => { throw new Error(explain({ code: 'lost' })); };
     const answer = await transfer(`${base}/v1/conversations/${conv}/files/${id}?redirect=false`, {
       headers: { Authorization: `Bearer ${connection.token}` }, credentials: credentialsFor(connection.token),
     }).catch(lost);
+    const seconds = [429, 503].includes(answer.status) ? Number(answer.headers.get('Retry-After')) : 0;
+    if (seconds > 0 && repeats < (answer.status === 429 ? SHED_REPEATS : OUTAGE_REPEATS)) {
+      await answer.body?.cancel();
+      await new Promise((resolve) => { this.client.after(resolve, 1000 * seconds); });
+      return connection.state === 'online' ? this.#ask(conv, id, repeats + 1) : lost();
+    }
     if (answer.status === 503) throw new Error('Files are temporarily unavailable. Try again in a moment.');
     if (answer.status === 404) throw new Error('This file is no longer available. Ask the sender to share it again.');
     if (!answer.ok) throw new Error(explain(await answer.json().catch(() => ({}))));

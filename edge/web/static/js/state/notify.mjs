@@ -1,6 +1,8 @@
 // Notify has the user's settings for conversations: which of them are favourites or marked as unread, and which messages notify. The
 // server keeps them for all devices of the user. With a server that has none, this browser keeps which conversations are muted.
 
+import { requestPatiently } from './retries.mjs';
+
 export class Notify {
   constructor(client) {
     this.client = client;
@@ -23,7 +25,8 @@ export class Notify {
   async load() {
     const { client } = this;
     try {
-      await this.change({});
+      this.#take(await requestPatiently(client, { t: 'notify' }));
+      client.on.changed();
       for (const name of client.store.names(this.#name(''))) {
         const conv = name.slice(this.#name('').length);
         if (!this.settings.convs[conv]) await this.change({ conv, level: 'mentions' }).catch((error) => { if (error.code !== 'not_found') throw error; });

@@ -5,6 +5,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { fold } from '../shared/fold.mjs';
 import { ownZone, timeIn } from '../shared/format.mjs';
 import { isEncrypted } from './encrypted.mjs';
+import { requestPatiently } from './retries.mjs';
 
 const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
 const ASKED = 200; // users in one request
@@ -220,7 +221,7 @@ export class Profiles {
     for (const user of users) this.waiting.delete(user);
     if (this.waiting.size > 0) this.client.after(() => this.#ask(), TOGETHER);
     try {
-      const answer = await this.client.request({ t: 'users', users });
+      const answer = await requestPatiently(this.client, { t: 'users', users });
       const inDoubt = answer.users.filter((profile) => this.#mayHaveLeft(profile));
       for (const profile of answer.users) this.#take(profile);
       this.#refreshAuthors(inDoubt);
@@ -277,7 +278,7 @@ export class Profiles {
     const after = Cursor.max(c.head, c.log.cursor);
     if (seq > 1) after.set(origin, seq - 1);
     else after.delete(origin);
-    return this.client.request({ t: 'history', conv, after: Cursor.format(after), limit: 1 });
+    return requestPatiently(this.client, { t: 'history', conv, after: Cursor.format(after), limit: 1 });
   }
 
   /**

@@ -1,11 +1,13 @@
 // Repeats reads whose data is temporarily unavailable.
 //
-// Nothing is repeated in the background. When a retry is due, the views are redrawn, and ask again for what they show.
+// When a retry is due, the views are redrawn, and ask again for what they show. Only `requestPatiently` repeats a
+// request in the background.
 
 /** @import { Client } from './client.mjs' */
 
 const FIRST_DELAY = 500; // ms; short, because the source may only have been slow
 const MAX_DELAY = 10_000; // ms
+const MAX_REPEATS = 10; // of requestPatiently, which take about a minute
 const MAX_RUNNING = 2; // each may hold one of the session's 8 request slots for seconds, which other reads need
 
 /**
@@ -27,6 +29,40 @@ export function within(client, ms, promise) {
     const timer = client.after(() => resolve(undefined), ms);
     promise.then(resolve, reject).then(() => client.env.clearTimeout(timer));
   });
+}
+
+/**
+ * Sends an idempotent request that no view would ask for again, and repeats it while the server is busy. It fails with
+ * `lost` once its connection has ended, because each connection makes these requests anew.
+ * @param {Client} client
+ * @param {object} frame
+ * @returns {Promise<any>}
+ */
+export async function requestPatiently(client, frame) {
+  const { connection } = client;
+  for (let repeats = 0; ; repeats++) {
+    try {
+      return await client.request(frame);
+    } catch (/** @type {any} */ error) {
+      if (!isUnavailable(error) || error.reason || repeats === MAX_REPEATS) throw error; // a reason names an outage
+
+      const { welcome } = connection;
+      await new Promise((resolve) => { client.after(resolve, delayAfter(client, repeats, error)); });
+      if (connection.welcome !== welcome) throw Object.assign(error, { code: 'lost' });
+    }
+  }
+}
+
+/**
+ * Returns how many ms to wait after a failure: longer each time, and at least as long as the server asks.
+ * @param {Client} client
+ * @param {number} failures the number of earlier ones
+ * @param {unknown} error
+ */
+function delayAfter(client, failures, error) {
+  const { retry_ms: requested = 0 } = /** @type {{retry_ms?: number}} */ (error);
+  const backoff = Math.min(FIRST_DELAY * 2 ** failures, MAX_DELAY);
+  return Math.max(requested, backoff * (1 + client.env.random()) / 2);
 }
 
 /** The state of one read, such as that of a room's older messages. */
@@ -63,9 +99,7 @@ export class Retries {
    * @param {unknown} [error]
    */
   postpone(retry, error = {}) {
-    const { retry_ms: requested = 0 } = /** @type {{retry_ms?: number}} */ (error);
-    const backoff = Math.min(FIRST_DELAY * 2 ** retry.failures, MAX_DELAY);
-    const delay = Math.max(requested, backoff * (1 + this.#client.env.random()) / 2);
+    const delay = delayAfter(this.#client, retry.failures, error);
 
     retry.failures++;
     this.#endWait(retry);

@@ -19,23 +19,31 @@ export class Signals {
   // clear removes all signals, and the watches, when the connection is lost.
   clear(conversations) {
     this.presence.clear();
-    this.watched.clear();
+    this.watched = new Set(); // a waiting retry belongs to the previous set
     for (const c of conversations) c.typing.clear();
   }
 
-  // watch requests the status of users, and its changes.
+  // watch requests the status of users, and its changes. It repeats a request that a busy server has refused.
   async watch(users) {
     const most = Math.min(BATCH, WATCHED - this.watched.size);
     const some = [...new Set(users)].filter((user) => !this.watched.has(user)).slice(0, most);
     if (some.length === 0 || this.connection.state !== 'online') return;
-    for (const user of some) this.watched.add(user);
+    const { watched } = this;
+    for (const user of some) watched.add(user);
     try {
       await this.connection.request({ t: 'watch', users: some });
       if (some.length === BATCH) await this.watch(users);
     } catch (error) {
       // The server refuses the whole request if one of the users shares no conversation with this user any more. The others are
       // requested when they are next in view.
-      if (error.code === 'forbidden') for (const user of some) this.watched.delete(user);
+      if (error.code === 'forbidden') for (const user of some) watched.delete(user);
+      if (error.retry_ms === undefined) return;
+
+      this.after(() => {
+        if (watched !== this.watched) return;
+        for (const user of some) watched.delete(user);
+        this.watch(users);
+      }, error.retry_ms);
     }
   }
 
