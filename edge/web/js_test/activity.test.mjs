@@ -158,3 +158,40 @@ test('an @here is remembered for its user alone, in a thread without a badge, an
   client.forget();
   assert.equal(client.hails.has(reply()), false);
 });
+
+const later = { conversations: [conversation({ head: `${US}:4` })] };
+const whileOffline = async (t) => {
+  await t.socket.drop();
+  await t.client.activity.refresh();
+};
+const blockBob = (t) => t.socket.frame({ t: 'mark', conv: CONV, from: 'alice', dm_settings: { blocked: true } });
+
+for (const [name, requests, { first = page([]), blocked = [], before, welcome, threads = [] }] of [
+  ['nothing new', 0, {}],
+  ['a message that had arrived', 0, { before: (t) => t.socket.frame(event(US, 4, 4)), welcome: later }],
+  ['a missed event', 1, { welcome: later }],
+  ['a new conversation', 1, { welcome: { conversations: [conversation(), conversation({ id: 'new' })] } }],
+  ['unlisted conversations', 1, { welcome: { more: true } }],
+  ['an outage', 1, { welcome: { incomplete: true } }],
+  ['an item that another device may have read', 1, { first: page([item('mention', mention(2))]) }],
+  ['an incomplete list', 1, { first: page([], { incomplete: true }) }],
+  ['a block that may have ended', 1, { blocked: ['bob'] }],
+  ['a new block', 1, { before: blockBob }],
+  ['a thread that another device has followed', 1, { threads: [{ conv: CONV, root: `${US}/1`, following: true }] }],
+  ['a lost request', 1, { before: (t) => { t.client.activity.refresh(); } }],
+  ['a request that was due while offline', 1, { before: whileOffline }],
+  ['a list in view', 2, { before: (t) => t.client.activity.show({}) }],
+]) {
+  test(`a reconnect with ${name} ${requests > 0 ? 'requests' : 'does not request'} the activity`, async () => {
+    const t = await Tab.start();
+    await t.time.pass(250);
+    await t.socket.answer('activity', first);
+    await t.socket.answer('blocks', { t: 'blocks', users: blocked });
+    await before?.(t);
+
+    await t.again(welcome);
+    await t.socket.answer('threads', { t: 'threads', threads });
+    await t.time.pass(1000);
+    assert.equal(t.socket.take('activity').length, requests);
+  });
+}

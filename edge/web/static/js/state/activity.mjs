@@ -1,12 +1,13 @@
 // The user's mentions, thread replies and reactions in all conversations. The server lists them. Frames only say when
 // to ask again, and what the user has read meanwhile.
 
+import * as Cursor from '../../../../client/js/cursor.mjs';
 import { calls } from '../shared/mentions.mjs';
 import { Feed } from './activity_feed.mjs';
 import { idOf } from './log.mjs';
 import { rootOf } from './summaries.mjs';
 
-/** @import { ActivityItem, Event } from '../../../../client/js/index.d.ts' */
+/** @import { ActivityItem, Event, Welcome } from '../../../../client/js/index.d.ts' */
 /** @import { Filter } from './activity_feed.mjs' */
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
@@ -51,6 +52,10 @@ export class Activity {
   #others = new Set();
   /** @type {Map<string, Event>} reactions that await a response, to messages whose author isn't known */
   #unsure = new Map();
+  /** @type {Map<string, Map<string, number>> | null} by conversation: the events that the lists have kept up with */
+  #heads = null;
+  /** The empty list of unread items is from an earlier connection. */
+  #isCarriedOver = false;
 
   /**
    * @param {Client} client
@@ -60,7 +65,7 @@ export class Activity {
     this.#client = client;
     this.#random = random;
     this.#unread = new Feed(client, { unread: true }, COUNTED);
-    client.onFrame('welcome', () => this.#refreshIn(SOON * random())); // after the requests of the first screen
+    client.onFrame('welcome', this.#onWelcome.bind(this));
     client.onFrame('event', this.#onEvent.bind(this));
     client.onFrame('thread_mark', this.#onThreadMark.bind(this));
     for (const type of ['gap', 'conversation', 'outage']) client.onFrame(type, () => this.#refreshIn(SOON));
@@ -150,6 +155,26 @@ export class Activity {
     for (const row of this.rowsOf(feed)) this.markRead(row);
   }
 
+  /**
+   * Requests the lists, unless nothing was unread and nothing can have become unread. That takes a new event, an
+   * unblock, or following a thread: see onUnreadThread.
+   * @param {Welcome} welcome
+   */
+  #onWelcome({ conversations, more, incomplete }) {
+    const known = this.#heads;
+    this.#heads = new Map(conversations.map(({ id, head }) => [id, Cursor.parse(head)]));
+    const hasNews = !known || [...this.#heads].some(([id, head]) => !Cursor.covers(known.get(id) ?? new Map(), head));
+
+    this.#isCarriedOver = !hasNews && !more && !incomplete && !this.shown
+      && this.#unread.isKnownEmpty && this.#client.blocks.isKnownEmpty;
+    if (!this.#isCarriedOver) this.#refreshIn(SOON * this.#random()); // after the requests of the first screen
+  }
+
+  /** Notes that the server lists a thread as unread. The user may have followed it on another device. */
+  onUnreadThread() {
+    if (this.#isCarriedOver) this.#refreshIn(0);
+  }
+
   /** @param {{from: string, dm_settings?: object}} frame */
   #onMark({ from, dm_settings: settings }) {
     if (settings || (from === this.#client.me && this.unread.more)) this.#refreshIn(SOON);
@@ -168,6 +193,7 @@ export class Activity {
   #onEvent(event, c) {
     const { me, threads } = this.#client;
     const { conv, kind, from, ref, mentions, text } = event;
+    this.#heads?.get(conv)?.set(event.origin, event.seq);
     /** @param {ActivityItem} item */
     const changes = ({ event: e, parent }) => idOf(e) === ref || (parent && idOf(parent) === ref);
     if ((kind === 'edit' || kind === 'delete') && this.#lists(conv, changes)) this.#refreshIn(0);
@@ -239,7 +265,12 @@ export class Activity {
   /** Requests the lists again. */
   async refresh() {
     const client = this.#client;
-    if (client.connection.state !== 'online') return;
+    this.#isCarriedOver = false;
+    if (client.connection.state !== 'online') {
+      this.#heads = null; // the next welcome makes up for it
+      return;
+    }
+
     const feeds = [this.#unread, this.shown].filter((feed) => feed !== null);
     const reactions = [...this.#unsure.values()];
     await Promise.all(feeds.map((feed) => feed.refresh()));

@@ -22,6 +22,8 @@ export class Feed {
   isLoaded = false;
   isLoading = false;
   isIncomplete = false;
+  /** The latest request has succeeded, and there are no items at all. */
+  isKnownEmpty = false;
   /** @type {{code: string, message: string} | null} why the latest request failed */
   error = null;
   #client;
@@ -87,9 +89,11 @@ export class Feed {
   /** @param {() => Promise<void>} work */
   async #load(work) {
     this.isLoading = true;
+    this.isKnownEmpty = false;
     try {
       await work();
       this.error = null;
+      this.isKnownEmpty = this.items.length === 0 && !this.next && !this.isIncomplete;
     } catch (error) {
       const failure = /** @type {Error & {code: string}} */ (error);
       if (failure.code !== 'lost') this.error = failure; // the next welcome loads it again

@@ -7,6 +7,8 @@ const RETRY = 5000; // ms after which a failed or incomplete list is requested a
 export class Blocks {
   /** @type {Promise<void>} resolves when the latest request has ended */
   loading = Promise.resolve();
+  /** The server has last told this tab that the user blocks nobody. */
+  isKnownEmpty = false;
   #client;
   /** @type {Map<string, boolean>} by conversation: what its latest mark on this connection has said */
   #marked = new Map();
@@ -44,6 +46,7 @@ export class Blocks {
   #onMark({ conv, dm_settings: settings }) {
     if (!settings || this.#marked.get(conv) === Boolean(settings.blocked)) return;
     this.#marked.set(conv, Boolean(settings.blocked));
+    this.isKnownEmpty = false;
     this.#reload();
   }
 
@@ -58,6 +61,7 @@ export class Blocks {
     const { users = [], incomplete = false } = await client.request({ t: 'blocks' })
       .catch(({ code }) => ({ incomplete: code !== 'unsupported' }));
     if (number !== this.#requests) return;
+    this.isKnownEmpty = !incomplete && users.length === 0;
     const all = incomplete ? [...new Set([...this.#users, ...users])] : users;
     client.store.set(this.#name, all.length > 0 ? all : null);
     if (!incomplete) return;

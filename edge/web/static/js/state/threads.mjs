@@ -321,6 +321,7 @@ export class Threads {
       for (const thread of page.threads ?? []) {
         const c = client.get(thread.conv) ?? await client.directory.find(thread.conv);
         if (c) this.#take(c, thread);
+        client.activity.onUnreadThread();
       }
       isWhole &&= !page.incomplete;
       after = page.next;
