@@ -46,12 +46,12 @@ func (m *model) refreshAuthors(profiles []wire.Profile) tea.Cmd {
 
 		// Unlike Message, After also finds notices, reactions and deleted messages.
 		f := wire.History{Conv: a.conv, Onward: true, After: c.head.With(a.written.Origin, a.written.Seq-1), Limit: 1}
-		return m.request(func(ctx context.Context) answerMsg {
+		return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 			page, err := m.client.History(ctx, f)
 			return func(m *model) tea.Cmd {
 				m.updateAuthor(x.User, page, err)
 				return m.refreshAuthors(profiles[i+1:])
-			}
+			}, err
 		})
 	}
 	return nil

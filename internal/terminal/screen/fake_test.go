@@ -38,6 +38,8 @@ type fake struct {
 	files     fakeFiles
 
 	authors []wire.Author // of every page
+
+	busyWatches int // how many more are refused
 }
 
 // post is something said, and what waits for its answer.
@@ -181,6 +183,10 @@ func (*fake) Role(context.Context, event.Conv, string, ...string) error { return
 func (f *fake) Watch(_ context.Context, users ...string) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	if f.busyWatches > 0 {
+		f.busyWatches--
+		return &wire.Error{Code: wire.CodeUnavailable, RetryMS: 5000}
+	}
 	f.watched = append(f.watched, users...)
 	return nil
 }

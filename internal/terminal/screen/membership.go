@@ -40,7 +40,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 // announceAddition says who has added this user to a room, unless a block silences them. If the server can't tell, it
 // says nothing: the room is listed anyway.
 func (m *model) announceAddition(join *event.Event) tea.Cmd {
-	return m.request(func(ctx context.Context) answerMsg {
+	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		blocks, err := m.client.Blocks(ctx)
 		isWanted := lacksBlockList(err)
 		if err == nil && !blocks.Incomplete {
@@ -53,7 +53,7 @@ func (m *model) announceAddition(join *event.Event) tea.Cmd {
 				m.showNote("%s added you to %s.", m.name(join.From), m.title(join.Conv))
 			}
 			return nil
-		}
+		}, err
 	})
 }
 

@@ -247,7 +247,7 @@ func retryLater(err error, again func()) tea.Cmd {
 	if isFinal(err) {
 		return nil
 	}
-	return tea.Tick(retryPage, func(time.Time) tea.Msg {
+	return tea.Tick(retryDelay(err), func(time.Time) tea.Msg {
 		return answerMsg(func(*model) tea.Cmd {
 			again()
 			return nil

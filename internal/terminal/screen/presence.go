@@ -41,7 +41,7 @@ func (m *model) watch() tea.Cmd {
 		return nil
 	}
 	m.presence.isWatching = true
-	return m.request(func(ctx context.Context) answerMsg {
+	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		err := m.client.Watch(ctx, users...)
 		return func(m *model) tea.Cmd {
 			m.presence.isWatching = false
@@ -52,7 +52,7 @@ func (m *model) watch() tea.Cmd {
 				m.presence.watched[user] = true
 			}
 			return m.watch()
-		}
+		}, err
 	})
 }
 

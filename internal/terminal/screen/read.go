@@ -131,7 +131,7 @@ func (m *model) fetchUnread() tea.Cmd {
 			if isFinal(err) {
 				return nil // until the conversation is opened again
 			}
-			return tea.Tick(retryPage, func(time.Time) tea.Msg {
+			return tea.Tick(retryDelay(err), func(time.Time) tea.Msg {
 				return answerMsg(func(*model) tea.Cmd {
 					c.reading.isListing = false // Update fetches again
 					return nil

@@ -48,7 +48,7 @@ func (m *model) recount(c *conversation) tea.Cmd {
 			refusal, isRefused := errors.AsType[*wire.Error](err)
 			switch {
 			case isRefused && refusal.Retryable():
-				return recountLater(c, max(retryPage, time.Duration(refusal.RetryMS)*time.Millisecond))
+				return recountLater(c, retryDelay(err))
 			case err != nil && !isRefused:
 				return recountLater(c, retryPage)
 			case err == nil && !c.hasLeft:

@@ -23,6 +23,8 @@ const (
 	awayAfter = 10 * time.Minute
 	// retryPage is the delay before a page is requested again after an error.
 	retryPage = 2 * time.Second
+	// maxRepeats bounds the repeats of requestPatiently.
+	maxRepeats = 10
 )
 
 // answerMsg applies an answer to the model.
@@ -35,6 +37,43 @@ func (m *model) request(f func(ctx context.Context) answerMsg) tea.Cmd {
 		defer cancel()
 		return f(ctx)
 	}
+}
+
+// requestPatiently is request for a read that nothing else would ask for again. f also returns the read's error. While
+// that says that the server is busy, and there is a connection, f is repeated and its answer is dropped.
+func (m *model) requestPatiently(f func(ctx context.Context) (answerMsg, error)) tea.Cmd {
+	return m.requestRepeating(maxRepeats, f)
+}
+
+func (m *model) requestRepeating(repeats int, f func(ctx context.Context) (answerMsg, error)) tea.Cmd {
+	return m.request(func(ctx context.Context) answerMsg {
+		answer, err := f(ctx)
+		refusal, isRefused := errors.AsType[*wire.Error](err)
+		isBusy := isRefused && refusal.Retryable() && refusal.Reason == "" // a reason names an outage
+		isTimeout := err != nil && ctx.Err() != nil                        // as after many rate limits
+		if repeats == 0 || (!isBusy && !isTimeout) {
+			return answer
+		}
+
+		again := func(m *model) tea.Cmd {
+			if !m.online {
+				return answer(m)
+			}
+			return m.requestRepeating(repeats-1, f)
+		}
+		return func(*model) tea.Cmd { return after(retryDelay(err), again) }
+	})
+}
+
+// retryDelay returns how long to wait before repeating a request that has failed.
+func retryDelay(err error) time.Duration { return max(retryPage, requestedDelay(err)) }
+
+// requestedDelay returns the delay that a refusal asks for, or 0.
+func requestedDelay(err error) time.Duration {
+	if refusal, ok := errors.AsType[*wire.Error](err); ok {
+		return time.Duration(refusal.RetryMS) * time.Millisecond
+	}
+	return 0
 }
 
 // after applies f to the model after a delay.
@@ -152,7 +191,7 @@ func (m *model) history(c *conversation, kind pageKind, f wire.History, take fun
 					return nil
 				}
 			}
-			return tea.Tick(retryPage, func(time.Time) tea.Msg {
+			return tea.Tick(retryDelay(err), func(time.Time) tea.Msg {
 				return answerMsg(func(*model) tea.Cmd {
 					c.loading = false // Update fetches again
 					return nil
@@ -169,7 +208,7 @@ func (m *model) fetchMemberCount() tea.Cmd {
 		return nil
 	}
 	c.hasMemberChanges, c.counting = false, true
-	return m.request(func(ctx context.Context) answerMsg {
+	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		about, err := m.client.Info(ctx, c.conv)
 		return func(*model) tea.Cmd {
 			c.counting = false
@@ -177,7 +216,7 @@ func (m *model) fetchMemberCount() tea.Cmd {
 				c.info = about
 			}
 			return nil
-		}
+		}, err
 	})
 }
 

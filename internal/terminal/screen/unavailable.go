@@ -104,7 +104,7 @@ func (m *model) retryMissing(c *conversation, kind pageKind, f wire.History, tak
 				c.setMissing(kind, false) // the next, ordinary request reports it
 			default:
 				missing.hasFailed = true
-				return after(missing.delays.NextBackOff(), func(*model) tea.Cmd {
+				return after(max(missing.delays.NextBackOff(), requestedDelay(err)), func(*model) tea.Cmd {
 					missing.isWaiting = false // Update fetches again
 					return nil
 				})
