@@ -46,7 +46,7 @@
 //	keyring                       keys for encryption at rest, and their rotation
 //	storage                       the zones of storage
 //	internal/disk                 full and failing disks
-//	internal/lsm                  purges a Pebble database
+//	internal/lsm                  the shared cache of Pebble databases, and their purges
 //
 // # Compaction
 //

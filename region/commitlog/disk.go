@@ -26,6 +26,7 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		Region:       cfg.Region,
 		FS:           cfg.FS,
 		MaxOpenFiles: cfg.MaxOpenFiles,
+		Memory:       cfg.memory,
 		SuspectFiles: cfg.suspectFiles,
 		Logger:       cfg.Logger,
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/disk"
+	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
 // Config configures a region's log.
@@ -90,6 +91,8 @@ type Config struct {
 	ReserveBytes uint64
 	// MaxOpenFiles bounds the open files of each shard's state; 0 means 1000.
 	MaxOpenFiles int
+	// CacheBytes bounds the cache and the memtables of all shards and their search indexes. 0 means 80 MiB per shard.
+	CacheBytes int64
 	// AllowEmptyShards lets Recover start shards empty if it finds no copy of them.
 	AllowEmptyShards bool
 	// LostVoters are the voters of a placed region without whose data Recover may continue.
@@ -107,6 +110,7 @@ type Config struct {
 
 	tick         *commitTick    // shared by all shards
 	faults       *faults        // shared by all shards
+	memory       *lsm.Memory    // shared by all shards; nil during a recovery
 	damage       *damageHandler // of the shard that is being opened, or nil
 	suspectFiles []string       // see state.Config
 	rebootstrap  bool           // see Recover
@@ -297,9 +301,12 @@ func (l *Log) open(ctx context.Context) (err error) {
 		return l.openSparse(ctx, m)
 	}
 
-	if l.count, err = loadShardCount(l.cfg.Dir, l.cfg.Shards); err != nil {
+	count, err := loadShardCount(l.cfg.Dir, l.cfg.Shards)
+	if err != nil {
 		return err
 	}
+
+	l.setCount(count)
 	for i := range l.count {
 		s, err := openOrSalvage(ctx, l.cfg, i, l.count)
 		if err != nil {
@@ -312,6 +319,12 @@ func (l *Log) open(ctx context.Context) (err error) {
 		return nil
 	}
 	return writeOwner(l.cfg, false)
+}
+
+// setCount sets the number of shards in the region, and divides the memory among them: any of them may move here.
+func (l *Log) setCount(shards int) {
+	l.count = shards
+	l.cfg.memory = lsm.NewMemory(l.cfg.CacheBytes, shards)
 }
 
 // loadShardCount returns the number of shards of the log in dir. A new log has the number that the configuration names:
@@ -374,6 +387,7 @@ func (l *Log) Close() error {
 		closing.Go(func() { errs[i] = s.close() })
 	}
 	closing.Wait()
+	l.cfg.memory.Close()
 
 	return errors.Join(append(errs, l.cfg.disk.Close(), l.lock.Close())...)
 }

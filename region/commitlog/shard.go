@@ -18,6 +18,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/internal/disk"
+	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
 const (
@@ -35,6 +36,7 @@ type Shard struct {
 	shards            int    // number of shards of the log
 	name              string // of this voter
 	dir               string
+	memory            *lsm.Memory
 	mustRebootstrap   bool                  // the next leader writes a new bootstrap, see Recover
 	formerID          LogID                 // see Config
 	sharedVersion     func() uint32         // see Config.SharedVersion
@@ -89,6 +91,9 @@ func (s *Shard) Number() int { return s.number }
 // Done is closed when the shard is dropped or its log is closed.
 func (s *Shard) Done() <-chan struct{} { return s.stopped.Done() }
 
+// Memory returns the cache that a database beside the shard must share with it.
+func (s *Shard) Memory() *lsm.Memory { return s.memory }
+
 // ShardCount returns the number of shards in the region.
 func (s *Shard) ShardCount() int { return s.shards }
 
@@ -139,6 +144,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 		shards:            shards,
 		name:              cfg.Node,
 		dir:               dir,
+		memory:            cfg.memory,
 		mustRebootstrap:   cfg.rebootstrap,
 		sharedVersion:     cfg.SharedVersion,
 		state:             st,

@@ -89,7 +89,7 @@ func CreateSparse(_ context.Context, cfg Config, id LogID, shards int) (*Log, er
 		if Exists(cfg.Dir) {
 			return fmt.Errorf("%s already contains a commit log", cfg.Dir)
 		}
-		l.count = shards
+		l.setCount(shards)
 		return l.becomeSparse(&manifest{ID: id, Shards: shards})
 	})
 }
@@ -156,7 +156,7 @@ func (l *Log) openSparse(ctx context.Context, m *manifest) error {
 	if err := writeOwner(l.cfg, true); err != nil { // a crash may have interrupted becomeSparse
 		return err
 	}
-	l.count = m.Shards
+	l.setCount(m.Shards)
 	l.manifest.Store(m)
 
 	for number := range m.Shards {

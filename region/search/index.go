@@ -19,13 +19,11 @@ import (
 )
 
 const (
-	// memtableBytes is how much is written before Pebble flushes.
+	// memtableBytes is how much is written before Pebble flushes, if memory is plentiful.
 	memtableBytes = 4 << 20
 	// flushesPerCompaction is high because each flush has words of the whole alphabet, so that a compaction rewrites a
 	// whole level.
 	flushesPerCompaction = 8
-	// cacheBytes is the size of the cache that the indexes of a node share. Pebble takes the memtables out of it.
-	cacheBytes = 64 << 20
 	// MaxOpenFiles bounds the open files of an index.
 	MaxOpenFiles = 100
 	// maxRecentBytes is the size of the recent messages at which they become a segment, however few they are.
@@ -133,12 +131,11 @@ var comparer = func() pebble.Comparer {
 
 // openIndex opens the index in a folder, or creates it. needsRebuild tells whether it must be built again.
 func openIndex(
-	dir string, files vfs.FS, cache *pebble.Cache, logger *slog.Logger, observeWrite func(error),
+	dir string, files vfs.FS, memory *lsm.Memory, logger *slog.Logger, observeWrite func(error),
 ) (*index, error) {
 	x := &index{limits: defaultLimits}
 	opts := &pebble.Options{
 		FS:                    files,
-		Cache:                 cache,
 		Comparer:              &comparer,
 		Logger:                pebbleLogger{logger},
 		FormatMajorVersion:    pebble.FormatTableFormatV6,
@@ -173,7 +170,7 @@ func openIndex(
 	opts.EnsureDefaults()
 
 	var err error
-	if x.db, err = pebble.Open(dir, opts); err != nil {
+	if x.db, err = lsm.Open(dir, opts, memory); err != nil {
 		return nil, openError(err)
 	}
 	if err := x.load(); err != nil {

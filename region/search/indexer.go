@@ -155,7 +155,7 @@ func needsRebuild(err error) bool {
 // update opens the index, and writes what is new until ctx ends or the index cannot be used. needsRebuild tells whether
 // a later call can use it.
 func (ix *indexer) update(ctx context.Context) error {
-	x, err := openIndex(ix.dir, ix.disk.Files(), ix.indexes.cache, ix.indexes.cfg.Logger, func(err error) {
+	x, err := openIndex(ix.dir, ix.disk.Files(), ix.shard.Memory(), ix.indexes.cfg.Logger, func(err error) {
 		ix.disk.ReportResult(ix.dir, err)
 	})
 	if err != nil {

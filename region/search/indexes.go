@@ -12,7 +12,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/prometheus/client_golang/prometheus"
 	"golang.org/x/sync/semaphore"
 
@@ -58,7 +57,6 @@ type indexSet struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 	pacer   *pacer
-	cache   *pebble.Cache
 	// searches has a slot for each search that runs, so that searches leave CPU time for the commit log.
 	searches *share.Pool
 	fetches  *semaphore.Weighted // see maxFetches
@@ -81,7 +79,6 @@ func startIndexSet(cfg Config) *indexSet {
 	x := &indexSet{
 		cfg:      cfg,
 		pacer:    newPacer(cfg.isUnpaced),
-		cache:    pebble.NewCache(cacheBytes),
 		searches: share.NewPool(slots, max(1, slots/2)),
 		fetches:  semaphore.NewWeighted(maxFetches),
 		wake:     make(chan struct{}, 1),
@@ -250,7 +247,6 @@ func (x *indexSet) Close() {
 	x.stop()
 	x.running.Wait()
 	x.closeFollowers()
-	x.cache.Unref()
 }
 
 // errPaused means that the index waits for its disk.

@@ -13,7 +13,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
@@ -25,9 +24,7 @@ import (
 // BenchmarkLargeIndex adds, finds and removes messages like those of BenchmarkSearch in an index alone, without a log.
 // They arrive in the order of their times, whereas BenchmarkSearch rebuilds the index room by room.
 func BenchmarkLargeIndex(b *testing.B) {
-	cache := pebble.NewCache(cacheBytes)
-	defer cache.Unref()
-	x, err := openIndex(b.TempDir(), vfs.Default, cache, slog.New(slog.DiscardHandler), func(error) {})
+	x, err := openIndex(b.TempDir(), vfs.Default, nil, slog.New(slog.DiscardHandler), func(error) {})
 	require.NoError(b, err)
 	defer func() { require.NoError(b, x.close()) }()
 

@@ -262,7 +262,7 @@ func (t *txn) commit(applied uint64) error {
 	}
 
 	t.s.publishVersions()
-	if len(t.s.convs) > maxConvs || t.s.membershipCount > maxMemberships {
+	if len(t.s.convs) > t.s.memory.Scale(maxConvs) || t.s.membershipCount > t.s.memory.Scale(maxMemberships) {
 		t.s.clearCache()
 	}
 	return t.s.rotateRecentKeys()

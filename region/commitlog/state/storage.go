@@ -17,11 +17,10 @@ import (
 	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
+// These sizes apply if memory is plentiful: see lsm.Memory.Scale.
 const (
-	// memtableBytes is how much is written before Pebble flushes. Pebble reserves the memory of the memtables in the
-	// cache, so the cache is more than twice as large.
+	// memtableBytes is how much is written before Pebble flushes.
 	memtableBytes = 16 << 20
-	cacheBytes    = 64 << 20
 	// maxConvs bounds the decoded conversations that Apply caches. Each takes a few hundred bytes.
 	maxConvs = 50_000
 	// maxMemberships bounds the memberships that Apply caches with these conversations. Each takes about 300 bytes.
@@ -36,6 +35,8 @@ type Config struct {
 	FS vfs.FS
 	// MaxOpenFiles bounds the open files of the state; 0 means 1000.
 	MaxOpenFiles int
+	// Memory is shared with the other databases of the node. It may be nil.
+	Memory *lsm.Memory
 	// ObserveFlush receives the error of each failed flush or compaction, and nil after each that succeeded. Pebble
 	// repeats a failed flush at once, and without limit. ObserveFlush must not block. It may be nil.
 	// It never receives damage errors, and receives read errors only while writes are stalled.
@@ -57,6 +58,7 @@ type State struct {
 	Reader
 
 	engine       any // see engineOf
+	memory       *lsm.Memory
 	fs           vfs.FS
 	dir          string
 	replacements *replaceCounter
@@ -121,10 +123,7 @@ func Open(cfg Config) (*State, error) {
 		return nil, err
 	}
 
-	cache := pebble.NewCache(cacheBytes)
-	defer cache.Unref()
 	opts := &pebble.Options{
-		Cache:                 cache,
 		FS:                    watchedFiles{cfg.FS, damage},
 		DisableWAL:            true, // Raft's log replaces Pebble's
 		FormatMajorVersion:    pebble.FormatTableFormatV6,
@@ -150,13 +149,14 @@ func Open(cfg Config) (*State, error) {
 	opts.Experimental.CompactionScheduler = pebble.NewConcurrencyLimitSchedulerWithNoPeriodicGrantingForTest()
 	opts.EnsureDefaults()
 
-	db, err := pebble.Open(cfg.Dir, opts)
+	db, err := lsm.Open(cfg.Dir, opts, cfg.Memory)
 	if err != nil {
 		return nil, fmt.Errorf("state in %s: %w", cfg.Dir, err)
 	}
 
 	s := &State{
 		engine:       &engine{DB: db, options: opts},
+		memory:       cfg.Memory,
 		fs:           cfg.FS,
 		dir:          cfg.Dir,
 		replacements: &replaceCounter{},

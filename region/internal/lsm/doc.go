@@ -1,4 +1,5 @@
-// Package lsm removes deleted and overwritten data from the files of a Pebble database.
+// Package lsm has what a node's Pebble databases have in common. They share one Memory, and Purge removes deleted and
+// overwritten data from their files.
 //
 // Pebble drops such data only when a compaction happens to merge it with its replacement. It also keeps keys in
 // tombstones, and in its manifest as the bounds of former tables. Keys can be content, such as the words in a search
