@@ -97,7 +97,7 @@ func (s *Server) relay(
 					s.cfg.Latency.AddRelayed(relay.Home(), relay.RoundTrip())
 				}
 			}
-			if err := conn.Write(batch); err != nil {
+			if err := s.queues.WriteRelayed(conn, batch, s.log); err != nil {
 				conn.CloseWith(0, "")
 				return
 			}

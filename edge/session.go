@@ -150,6 +150,7 @@ func (s *Server) startEvents(sess *session, welcome *wire.Welcome, h clientHello
 		if len(cursors) == 0 {
 			s.cfg.Latency.Succeeded(slo.Connect, helloAt)
 		}
+		sess.Queue.WaitForBudget()
 		close(sess.ready)
 	})
 }

@@ -138,13 +138,15 @@ type Greeting struct {
 // Welcome sends the welcome, then the events after the client's cursors, and then live events. It returns false if the
 // session has ended. The functions in g are called under the hub's lock, and must not block.
 func (s *Subscriber) Welcome(g Greeting) bool {
+	welcome := sendqueue.NewWelcome(g.Welcome)
+
 	s.hub.mu.Lock()
 	defer s.hub.mu.Unlock()
 	if !slices.Contains(s.hub.sessionsLocked(s.User), s) {
 		return false
 	}
 
-	s.queue.Send(g.Welcome)
+	s.queue.Push(welcome)
 	s.replayQueue = nil
 	s.isPartial = g.IsPartial
 	s.interruption = interruptionOf(g.ListeningMS, time.Now())

@@ -18,7 +18,7 @@
 //
 //   - Messages are written in the order in which they were queued, by at most one goroutine. An idle queue has no
 //     goroutine and no buffer.
-//   - Only WaitForSpace blocks, so a slow client delays nobody else.
+//   - Only WaitForSpace, WaitForBudget and WriteRelayed block, so a slow client delays nobody else.
 //   - A full queue refuses events, which the hub replays later. It holds back settings, statuses and read marks, and
 //     sends their latest values once it is empty. It always takes responses: the session stops reading requests
 //     instead.
@@ -30,5 +30,6 @@
 // # Ownership
 //
 // Queue.mu is taken before pacer.mu and deferred.mu. None is held during a write or the OnSpace callback. Only Flush
-// writes on the caller's goroutine, so callers of other methods may hold the locks of packages hub and presence.
+// and WriteRelayed write on the caller's goroutine, so callers of other methods that don't block may hold the locks of
+// packages hub and presence.
 package sendqueue

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"maps"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -20,6 +21,8 @@ const (
 	queueShare = 16 << 10
 	// DefaultBudget is a Group.Budget for a node of a usual size.
 	DefaultBudget = 128 << 20
+	// budgetCheckInterval is how often WaitForBudget looks at the budget.
+	budgetCheckInterval = 10 * time.Millisecond
 )
 
 // Group is what the queues of a node share. Its exported fields must be set before the first queue is created.
@@ -39,6 +42,7 @@ type Group struct {
 	pacers   [len(rests)]pacer // by pace
 	deferred deferred
 	writes   recentWrites
+	relayed  sync.Map // has a *Queue as a key for each large WriteRelayed in progress
 }
 
 // charge is what a queue costs the budget, in bytes. It is guarded by Queue.mu.
@@ -79,6 +83,25 @@ func (g *Group) PageBytes() int {
 	return wire.PageBytes
 }
 
+// WaitForBudget waits while the budget is exceeded and the queue is over its share, for StallTimeout at most. A welcome
+// can't shrink as a page does. So its sign-in ends with this wait, which keeps the node from producing welcomes faster
+// than EnforceBudget can tell that their clients are stalled.
+func (q *Queue) WaitForBudget() {
+	for began := time.Now(); q.exceedsBudget() && time.Since(began) < StallTimeout; {
+		select {
+		case <-time.After(budgetCheckInterval):
+		case <-q.to.Context.Done():
+			return
+		}
+	}
+}
+
+func (q *Queue) exceedsBudget() bool {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.charge.excess > 0 && q.group.Charged() > q.group.Budget
+}
+
 // stalledBytes returns what the queue is charged, if its client is stalled, and otherwise 0.
 func (q *Queue) stalledBytes(now time.Time) int {
 	q.mu.Lock()
@@ -107,10 +130,16 @@ func (g *Group) EnforceBudget(queues iter.Seq[*Queue], now time.Time) {
 	}
 
 	stalled := make(map[*Queue]int)
-	for q := range queues {
+	check := func(q *Queue) {
 		if bytes := q.stalledBytes(now); bytes > 0 {
 			stalled[q] = bytes
 		}
+	}
+	for q := range queues {
+		check(q)
+	}
+	for q := range g.relayed.Range {
+		check(q.(*Queue))
 	}
 
 	longestFirst := func(a, b *Queue) int { return cmp.Compare(stalled[b], stalled[a]) }

@@ -1,6 +1,7 @@
 package sendqueue
 
 import (
+	"log/slog"
 	"slices"
 	"strings"
 	"testing"
@@ -73,6 +74,44 @@ func TestBudgetCountsAllThatAQueueKeeps(t *testing.T) {
 		require.Greater(t, g.Charged(), answer+size)
 		c.CloseWith(wire.CloseGoingAway, "")
 		synctest.Wait()
+		require.Zero(t, g.Charged())
+	})
+}
+
+func TestStalledWelcomesStayWithinTheBudget(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		const size = 100 << 10
+		g := newTestGroup(256)
+		g.Budget = size
+		signIn := func(c Client) (*Queue, time.Duration) {
+			q, began := newTestQueue(t, g, "ann", c), time.Now()
+			q.Push(NewWelcome(&wire.Welcome{Conversations: []*wire.Conversation{{Topic: strings.Repeat("x", size)}}}))
+			q.WaitForBudget()
+			return q, time.Since(began)
+		}
+
+		stalled, waited := signIn(&recorder{isStalled: make(chan struct{})})
+		require.Equal(t, StallTimeout, waited)
+		_, waited = signIn(&recorder{})
+		require.LessOrEqual(t, waited, budgetCheckInterval, "a client that reads doesn't wait for others")
+
+		g.EnforceBudget(slices.Values([]*Queue{stalled}), time.Now())
+		require.Zero(t, g.Charged())
+	})
+}
+
+func TestRelayedFramesCountTowardTheBudget(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		g, c := newTestGroup(256), &recorder{isStalled: make(chan struct{})}
+		g.Budget = 100 << 10
+		batch, log := []*Message{Encoded(make([]byte, g.Budget))}, slog.New(slog.DiscardHandler)
+		require.NoError(t, g.WriteRelayed(&recorder{}, batch, log))
+		require.Zero(t, g.Charged())
+
+		time.AfterFunc(StallTimeout, func() { g.EnforceBudget(slices.Values([]*Queue{}), time.Now()) })
+		require.Error(t, g.WriteRelayed(c, batch, log))
+		_, _, code := c.counts()
+		require.Equal(t, wire.CloseSlowReader, code)
 		require.Zero(t, g.Charged())
 	})
 }

@@ -68,6 +68,14 @@ func newResponse(f wire.ServerFrame) *Message {
 	return m
 }
 
+// NewWelcome returns the message for a welcome, which counts toward the budget with its actual size. It encodes the
+// frame, so the caller should hold no lock. It then removes the frame's conversations, to free their memory.
+func NewWelcome(f *wire.Welcome) *Message {
+	m := newResponse(f)
+	f.Conversations = nil
+	return m
+}
+
 // smallFrameBytes is enough for the text of the most frequent frames, such as sent.
 const smallFrameBytes = 160
 
@@ -128,17 +136,33 @@ func (m *Message) size() int {
 	if m.Event != nil {
 		return m.Event.Size()
 	}
-	if p, ok := m.Frame.(*wire.Page); ok {
-		size := 0
-		for _, e := range p.Events {
+
+	const frameBytes, itemBytes = 256, 64
+	if m.responseSize > 0 {
+		return max(m.responseSize, frameBytes)
+	}
+
+	switch f := m.Frame.(type) {
+	case *wire.Page:
+		return sizeOfEvents(f.Events...)
+	case *wire.SignalNotice:
+		return frameBytes + 2*len(f.Payload) // the frame and its text
+	case *wire.Conversation:
+		return frameBytes + len(f.Name) + len(f.Topic) + itemBytes*len(f.Members) + sizeOfEvents(f.Last, f.LastInRoom)
+	case *wire.Outage:
+		return frameBytes + itemBytes*len(f.Convs)
+	}
+	return frameBytes
+}
+
+// sizeOfEvents adds up the sizes of the events that are not nil.
+func sizeOfEvents(events ...*event.Event) (size int) {
+	for _, e := range events {
+		if e != nil {
 			size += e.Size()
 		}
-		return size
 	}
-	if s, ok := m.Frame.(*wire.SignalNotice); ok {
-		return 256 + 2*len(s.Payload) // the frame and its text
-	}
-	return max(m.responseSize, 256)
+	return size
 }
 
 // isPermitted reports whether the message may be sent to a client whose token has a scope.
