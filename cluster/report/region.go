@@ -75,6 +75,8 @@ type Node struct {
 	Certificates    []Certificate `json:"certificates,omitempty"`
 	HasSendHook     *bool         `json:"has_send_hook,omitempty"`
 	SendHookProblem string        `json:"send_hook_problem,omitempty"` // set while the hook is failing
+	Memory          *Memory       `json:"memory,omitempty"`
+	RecentCrashes   int           `json:"recent_crashes,omitempty"` // within CrashWindow
 }
 
 // Disk is the space and the speed of a voter's disk.
@@ -173,7 +175,11 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.GossipProblems = answer.GetGossipProblems()
 	n.NodeLoss = decodeLoss(answer.GetNodeLoss())
 	n.LinkLoss = decodeLoss(answer.GetLinkLoss())
+	n.RecentCrashes = int(answer.GetRecentCrashes())
 
+	if limit := answer.GetMemoryLimit(); limit > 0 {
+		n.Memory = &Memory{Live: answer.GetMemoryLive(), Limit: limit}
+	}
 	if d := answer.GetDisk(); d != nil {
 		n.Disk = &Disk{
 			Free:        d.GetFree(),

@@ -88,6 +88,10 @@ type Sources struct {
 	FilesProblem func() error
 	// SendHook returns whether the node has a send hook, and its problem if it is failing. It may be nil.
 	SendHook func() (hasHook bool, problem string)
+	// Memory returns the node's use of memory. It may be nil.
+	Memory func() Memory
+	// RecentCrashes returns how often the node has crashed within CrashWindow. It may be nil.
+	RecentCrashes func() int
 	// SignInProblem returns why nobody can sign in at the node, or nil. It may be nil.
 	SignInProblem func() error
 	Now           func() time.Time // nil means time.Now
@@ -165,6 +169,14 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	}
 	if err := sources.Self.Ready(); err != nil {
 		n.NotReady = err.Error()
+	}
+	if sources.Memory != nil {
+		memory := sources.Memory()
+		n.MemoryLive = memory.Live
+		n.MemoryLimit = memory.Limit
+	}
+	if sources.RecentCrashes != nil {
+		n.RecentCrashes = uint32(sources.RecentCrashes())
 	}
 	if sources.Misrouted != nil {
 		n.Misrouted = encodeMisrouted(sources.Misrouted())

@@ -85,6 +85,7 @@ func (n *Node) commitLogConfig() commitlog.Config {
 		Shards:          n.cfg.Log.Shards,
 		ElectionTimeout: n.cfg.Log.ElectionTimeout,
 		ReserveBytes:    uint64(n.cfg.Log.ReserveBytes),
+		CacheBytes:      n.cacheBudget(),
 		SegmentBytes:    n.dev.SegmentBytes,
 		ObserveCommand:  n.dev.ObserveCommand,
 		Load:            n.dev.Load,

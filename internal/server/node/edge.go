@@ -46,6 +46,7 @@ func edgePart(n *Node) part {
 				Files:        n.files,
 				FilesURL:     n.cfg.Files.CDNURL,
 				Downloads:    downloadLimit(descriptorLimit()),
+				QueueBudget:  n.queueBudget(),
 				NoSearch:     !n.cfg.Search,
 				Rules:        rulesOf(n.cfg, n.loaded),
 				Compression:  n.cfg.Edge.Compression,

@@ -122,6 +122,8 @@ type Node struct {
 	loadNext      func() (*config.Config, error) // may be nil
 	restartChecks singleflight.Group
 	checkBinary   func(context.Context) error // nil unless Serve runs the node
+	isAskedToStop func() bool                 // likewise
+	crashes       crashRecord                 // see crashesPart
 	restarts      chan string                 // to Serve: the node that has asked for a restart
 
 	parts      []*part

@@ -14,6 +14,8 @@ import (
 var parts = []func(*Node) part{
 	recoveryPart, // rewrites the commit log, so it must come before anything is opened
 	commitLogPart,
+	crashesPart, // closes late, so that it covers the shutdown
+	memoryPart,
 	regionPart,
 	rollbackPart,
 

@@ -83,6 +83,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	n.commitLog.OnFailure = func(err error) { stop(fmt.Errorf("%w: %w", errCommitLog, err)) }
 	n.recovery.doneFile = recovery.doneFile
 	n.checkBinary, n.restarts = opts.CheckBinary, make(chan string, 1)
+	n.isAskedToStop = func() bool { return isRestarting || caller.Err() != nil }
 	r := &reloader{node: n, load: opts.Load, log: log, inUse: *cfg, certificates: certificates}
 	stopReloading := r.reloadWhileStarting(hangups)
 	if err = n.claimName(ctx, stop); err == nil {

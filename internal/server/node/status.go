@@ -55,6 +55,7 @@ func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
 		Placement:          c.Placement,
 		Certificates:       n.loaded.certificateValidities,
 		CertificateProblem: n.loaded.acme.Problem,
+		RecentCrashes:      n.recentCrashes,
 		Now:                n.now,
 		Conn:               c.Conn,
 	}

@@ -73,6 +73,13 @@ func (l *problemList) addNode(n report.Node) {
 	if !n.Ready {
 		l.add(n.Name, "not ready: %s", n.Why)
 	}
+	if n.KeepsRestarting() {
+		l.add(n.Name, "keeps restarting: it has crashed or was killed %d times in %.0f minutes. "+
+			"Check its log, and whether it ran out of memory", n.RecentCrashes, report.CrashWindow.Minutes())
+	}
+	if m := n.Memory; m.IsLow() {
+		l.add(n.Name, "is low on memory, with %s of %s in use: add memory or nodes", size(m.Live), size(m.Limit))
+	}
 	if n.Disk != nil {
 		l.addDisk(n.Name, n.Disk)
 	}

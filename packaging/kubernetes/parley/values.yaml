@@ -36,7 +36,7 @@ secret: ""                 # Secret with ca.pem, each node's NODE.pem and NODE.k
 tlsSecret: ""              # Secret of type kubernetes.io/tls for the host in url. Default: REGION-tls
 
 cpu: "1"                   # CPU request per node. No limit is set
-memoryMiB: 4096            # memory request and limit per node
+memoryMiB: 4096            # memory request and limit per node, which needs at least 1024
 disk:
   size: 100Gi              # per node
   storageClass: ""         # "" uses the cluster's default

@@ -44,7 +44,7 @@ variable "ami" {
 }
 
 variable "instance_type" {
-  description = "Instance type of an edge node. See docs/reference/measurements.md for the memory and CPU that connections need."
+  description = "Instance type of an edge node, with at least 1 GiB. See docs/reference/measurements.md for the memory and CPU that connections need."
   type        = string
   default     = "c7i.large"
 }

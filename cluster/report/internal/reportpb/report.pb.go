@@ -87,6 +87,9 @@ type Node struct {
 	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                        // to other regions
 	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent from earlier versions, and while the node starts
 	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"` // the effect and the cause, if the hook is failing
+	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
+	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
+	RecentCrashes       uint32                 `protobuf:"varint,4202,opt,name=recent_crashes,json=recentCrashes,proto3" json:"recent_crashes,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -280,6 +283,27 @@ func (x *Node) GetSendHookProblem() string {
 		return x.SendHookProblem
 	}
 	return ""
+}
+
+func (x *Node) GetMemoryLive() uint64 {
+	if x != nil {
+		return x.MemoryLive
+	}
+	return 0
+}
+
+func (x *Node) GetMemoryLimit() uint64 {
+	if x != nil {
+		return x.MemoryLimit
+	}
+	return 0
+}
+
+func (x *Node) GetRecentCrashes() uint32 {
+	if x != nil {
+		return x.RecentCrashes
+	}
+	return 0
 }
 
 // PacketLoss is what the node has recently lost of the packets that it sent to a node or a region.
@@ -1516,7 +1540,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xd0\b\n" +
+	"\vTellRequest\"\xbe\t\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1542,7 +1566,11 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\tnode_loss\x18\xa0\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\bnodeLoss\x12:\n" +
 	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\x12(\n" +
 	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01\x12+\n" +
-	"\x11send_hook_problem\x18\x85  \x01(\tR\x0fsendHookProblemB\x10\n" +
+	"\x11send_hook_problem\x18\x85  \x01(\tR\x0fsendHookProblem\x12 \n" +
+	"\vmemory_live\x18\xe8  \x01(\x04R\n" +
+	"memoryLive\x12\"\n" +
+	"\fmemory_limit\x18\xe9  \x01(\x04R\vmemoryLimit\x12&\n" +
+	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashesB\x10\n" +
 	"\x0e_has_send_hook\"S\n" +
 	"\n" +
 	"PacketLoss\x12\x0e\n" +
