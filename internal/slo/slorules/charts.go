@@ -103,6 +103,8 @@ func sections() []section {
 			lineChart("CPU usage (cores)", "short", "",
 				line{"{{instance}}", "rate(process_cpu_seconds_total[$__rate_interval])"}),
 			lineChart("Memory", "bytes", "", line{"{{instance}}", "process_resident_memory_bytes"}),
+			lineChart("Memory pressure", "percentunit", "Live memory as a share of the node's limit.",
+				line{"{{node}}", "parley_memory_live_bytes / parley_memory_limit_bytes"}),
 			lineChart("Open file descriptors", "short", "Each connection uses one.",
 				line{"{{instance}}", "process_open_fds"}),
 		}},

@@ -387,8 +387,8 @@ func (w *writer) disks() []nodeAlert {
 	}
 }
 
-// machines returns the alerts about clocks, certificates and versions.
-func (*writer) machines() []nodeAlert {
+// machines returns the alerts about memory, crashes, clocks, certificates and versions.
+func (w *writer) machines() []nodeAlert {
 	const day = 24 * time.Hour
 	// Programs renew a certificate 30 days before its end, or when a third of its lifetime remains, or earlier. The
 	// share of the lifetime keeps short-lived certificates from firing the alert. It does not apply to nodes that do
@@ -398,7 +398,25 @@ func (*writer) machines() []nodeAlert {
 		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)",
 			end, start, int(within.Seconds()), share)
 	}
+	// Unlike increase, this doesn't extrapolate. It also has a value while the node is down.
+	crashes := fmt.Sprintf("last_over_time(%[1]s) - min_over_time(%[1]s)",
+		"parley_crashes_total["+w.time(30*time.Minute)+"]")
 	return []nodeAlert{
+		{
+			name:        "ParleyMemoryLow",
+			severity:    ticket,
+			expr:        "parley_memory_live_bytes / parley_memory_limit_bytes > 0.8",
+			after:       5 * time.Minute,
+			summary:     "{{ $labels.node }} is using {{ $value | humanizePercentage }} of its memory limit",
+			description: "Garbage collection is slowing it down, and it may be killed. Add memory or nodes.",
+		},
+		{
+			name:        "ParleyNodeRestarting",
+			severity:    ticket,
+			expr:        "sum by (region, node) (" + crashes + ") >= 3",
+			summary:     "{{ $labels.node }} keeps restarting",
+			description: "It has crashed or was killed repeatedly. Check its log, and whether it ran out of memory.",
+		},
 		{
 			name:        "ParleyClockOff",
 			severity:    ticket,

@@ -349,6 +349,23 @@ groups:
           description: The region may have started without its data. Run parley status to see the backups.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyunrelatedbackups"
           summary: The backup destination of {{ $labels.region }} has backups of another commit log
+      - alert: ParleyMemoryLow
+        expr: parley_memory_live_bytes / parley_memory_limit_bytes > 0.8
+        for: 5m
+        labels:
+          severity: ticket
+        annotations:
+          description: Garbage collection is slowing it down, and it may be killed. Add memory or nodes.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleymemorylow"
+          summary: "{{ $labels.node }} is using {{ $value | humanizePercentage }} of its memory limit"
+      - alert: ParleyNodeRestarting
+        expr: "sum by (region, node) (last_over_time(parley_crashes_total[30m]) - min_over_time(parley_crashes_total[30m])) >= 3"
+        labels:
+          severity: ticket
+        annotations:
+          description: It has crashed or was killed repeatedly. Check its log, and whether it ran out of memory.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynoderestarting"
+          summary: "{{ $labels.node }} keeps restarting"
       - alert: ParleyClockOff
         expr: abs(parley_clock_offset_seconds) > 0.25
         for: 2m

@@ -390,6 +390,23 @@ tests:
         eval_time: 2m
         exp_samples: [ { labels: '{severity="page", node="us-east-1"}', value: 1 } ]
 
+  - name: lasting memory pressure and repeated crashes open tickets
+    interval: 1m
+    input_series:
+      - { series: 'parley_memory_limit_bytes{region="us-east", node="us-east-1"}', values: '100x9' }
+      - { series: 'parley_memory_live_bytes{region="us-east", node="us-east-1"}', values: '85x9' }
+      - { series: 'parley_memory_limit_bytes{region="us-east", node="us-east-2"}', values: '100x9' }
+      - { series: 'parley_memory_live_bytes{region="us-east", node="us-east-2"}', values: '50x5 95x3' }
+      - { series: 'parley_crashes_total{region="us-east", node="us-east-1"}', values: '7 8 9x7' }
+      - { series: 'parley_crashes_total{region="us-east", node="us-east-2"}', values: '0 1 stale 3 stale' }
+      - { series: 'parley_crashes_total{region="us-east", node="us-east-3"}', values: '7 7 0x7' } # a new disk
+    promql_expr_test:
+      - expr: count by (alertname, node) (ALERTS{alertname=~"ParleyMemoryLow|ParleyNodeRestarting", alertstate="firing"})
+        eval_time: 8m
+        exp_samples:
+          - { labels: '{alertname="ParleyMemoryLow", node="us-east-1"}', value: 1 }
+          - { labels: '{alertname="ParleyNodeRestarting", node="us-east-2"}', value: 1 }
+
   - name: two commit logs page until one is emptied
     interval: 1m
     input_series:
