@@ -2,6 +2,7 @@
 //
 // # Packages
 //
+//	admission            bounds the sign-ins and reads in progress
 //	atomicfile           replaces files atomically and durably
 //	clock                copes with jumps of the wall clock
 //	clock/clocktest      runs tests in virtual time

@@ -13,7 +13,7 @@
 //
 //   - Upload requests: 64 per node, and 10 per user. Further requests get rate_limited.
 //   - Image decoding: one image per node at a time. Users take turns, as do addresses for thumbnails. After waiting for
-//     10 s, an image gets no preview or thumbnail.
+//     10 s, an image gets no preview, and after 30 s no thumbnail.
 //   - Files that are queued for copying from other regions: 256 per node, and 32 per user. Further files are copied
 //     when someone opens them.
 //   - Files that are being copied from that queue: 4 per node, and one per user. Further files wait.
@@ -21,6 +21,7 @@
 //     notifications. Further notifications wait in the commit log.
 //   - Searches: half as many as the node has CPUs, and half of those per user. Further searches wait.
 //   - Contact lookups: 16 per node, and 4 per user. Further lookups wait.
+//   - Sign-ins and reads: see package admission.
 //
 // # Ownership
 //

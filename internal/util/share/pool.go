@@ -4,9 +4,8 @@ import (
 	"container/list"
 	"context"
 	"errors"
+	"strings"
 	"sync"
-
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // The reasons why TryAcquire gets no slot.
@@ -17,10 +16,8 @@ var (
 
 // Owner returns the user toward whose limits a user counts: the owner of a bot, or else the user.
 func Owner(user string) string {
-	for state.IsBot(user) {
-		user = state.BotCreator(user)
-	}
-	return user
+	owner, _, _ := strings.Cut(user, ":") // see state.BotCreator
+	return owner
 }
 
 // Pool is a semaphore of which each user can hold only a share. It may be used concurrently. Its keys are user

@@ -1,0 +1,126 @@
+package admission
+
+import (
+	"context"
+	"math/rand/v2"
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/internal/util/share"
+)
+
+const (
+	// maxWaiting and maxUserWaiting bound the calls of Enter that wait.
+	maxWaiting, maxUserWaiting = 8192, 512
+	// reportInterval is how often waiting work reports progress. It is well below the timeouts of clients.
+	reportInterval = 3 * time.Second
+	// minRetry and maxRetry bound the delay for refused work.
+	minRetry, maxRetry = time.Second, time.Minute
+	// averagedTickets is roughly how many of the latest tickets decide the rate of retries.
+	averagedTickets = 32
+)
+
+// BusyError means that work was refused before it began.
+type BusyError struct {
+	RetryAfter time.Duration
+}
+
+func (*BusyError) Error() string { return "too many requests are waiting" }
+
+// Queue admits a limited amount of work at a time. It is safe for concurrent use.
+type Queue struct {
+	size    int
+	slots   *share.Pool
+	places  *share.Pool // of the calls of Enter that wait
+	waiting atomic.Int64
+
+	mu        sync.Mutex
+	heldFor   time.Duration // the moving average of the tickets
+	nextRetry time.Time
+}
+
+// CPUs returns the number of CPUs for sizing a queue. A node's GOMAXPROCS may exceed it. It is at least 2, so that
+// one user's share is never everything.
+func CPUs() int { return max(min(runtime.GOMAXPROCS(0), runtime.NumCPU()), 2) }
+
+// NewQueue returns a queue for size slots, of which one user can hold perUser.
+func NewQueue(size, perUser int) *Queue {
+	return &Queue{size: size, slots: share.NewPool(size, perUser), places: share.NewPool(maxWaiting, maxUserWaiting)}
+}
+
+// Enter waits for a slot, and meanwhile reports progress to ctx. It returns a *BusyError if the queue is full, or after
+// waiting for patience. Ticket.Leave must follow a success.
+func (q *Queue) Enter(ctx context.Context, user string, patience time.Duration) (*Ticket, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	if q.slots.TryAcquire(user) == nil {
+		return q.newTicket(user), nil
+	}
+
+	if q.places.TryAcquire(user) != nil {
+		return nil, q.refuse()
+	}
+	defer q.places.Release(user)
+
+	waiting, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	keepReporting(waiting)
+
+	ticket, err := q.Wait(waiting, user)
+	if err != nil && ctx.Err() == nil {
+		return nil, q.refuse()
+	}
+	return ticket, err
+}
+
+// Wait is Enter for work that nobody would request again. It fails only with ctx, so callers must bound their calls.
+func (q *Queue) Wait(ctx context.Context, user string) (*Ticket, error) {
+	q.waiting.Add(1)
+	defer q.waiting.Add(-1)
+
+	if err := q.slots.Acquire(ctx, user); err != nil {
+		return nil, err
+	}
+	return q.newTicket(user), nil
+}
+
+// keepReporting reports progress until ctx ends.
+func keepReporting(ctx context.Context) {
+	time.AfterFunc(reportInterval, func() {
+		if ctx.Err() == nil {
+			progress.Report(ctx)
+			keepReporting(ctx)
+		}
+	})
+}
+
+// refuse returns an error with the next free time for a retry.
+func (q *Queue) refuse() error {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	now := time.Now()
+	delay := max(q.nextRetry.Sub(now), minRetry)
+	if delay > maxRetry {
+		return &BusyError{RetryAfter: maxRetry - rand.N(maxRetry/2)} //nolint:gosec // jitter
+	}
+
+	q.nextRetry = now.Add(delay + q.heldFor/time.Duration(q.size))
+	return &BusyError{RetryAfter: delay}
+}
+
+// release frees a user's slot.
+func (q *Queue) release(user string, heldFor time.Duration) {
+	q.mu.Lock()
+	q.heldFor += (heldFor - q.heldFor) / averagedTickets
+	q.mu.Unlock()
+
+	q.slots.Release(user)
+}
+
+// Waiting returns how much work is waiting for a slot.
+func (q *Queue) Waiting() int { return int(q.waiting.Load()) }
