@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -26,6 +27,7 @@ func (s *routedShard) find(ctx context.Context) (shard.Client, error) {
 			return known, nil
 		}
 
+		admission.Leave(ctx)
 		s.mu.Lock()
 		if s.search == nil {
 			s.search = &leaderSearch{done: make(chan struct{})}

@@ -20,6 +20,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft-wal/types"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/atomicfile"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -108,17 +109,18 @@ type Config struct {
 	FS     vfs.FS
 	RaftFS types.VFS
 
-	tick         *commitTick    // shared by all shards
-	faults       *faults        // shared by all shards
-	memory       *lsm.Memory    // shared by all shards; nil during a recovery
-	damage       *damageHandler // of the shard that is being opened, or nil
-	suspectFiles []string       // see state.Config
-	rebootstrap  bool           // see Recover
-	formerID     LogID          // of the log that is being recovered, for shards that have no data
-	isSparse     bool           // shards are never bootstrapped, and the log checks its own identity
-	mustExist    bool           // a shard without Raft's state fails with errLost
-	isOwnerKnown bool           // the folder names this node as its owner
-	disk         *disk.Disk     // the disk of Dir; nil during a recovery
+	reads        *admission.Queue // shared by all shards
+	tick         *commitTick      // shared by all shards
+	faults       *faults          // shared by all shards
+	memory       *lsm.Memory      // shared by all shards; nil during a recovery
+	damage       *damageHandler   // of the shard that is being opened, or nil
+	suspectFiles []string         // see state.Config
+	rebootstrap  bool             // see Recover
+	formerID     LogID            // of the log that is being recovered, for shards that have no data
+	isSparse     bool             // shards are never bootstrapped, and the log checks its own identity
+	mustExist    bool             // a shard without Raft's state fails with errLost
+	isOwnerKnown bool             // the folder names this node as its owner
+	disk         *disk.Disk       // the disk of Dir; nil during a recovery
 }
 
 // Peers connects a voter to the others.
@@ -188,6 +190,7 @@ func (cfg *Config) setDefaults() {
 	if cfg.Load == nil {
 		cfg.Load = newLoadMeter()
 	}
+	cfg.reads = newReadQueue()
 	cfg.tick = &commitTick{observe: cfg.ObserveTick, load: cfg.Load}
 	cfg.faults = &faults{}
 	if cfg.ObserveLeaderless == nil {

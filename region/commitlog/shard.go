@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 	"golang.org/x/sync/semaphore"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -64,6 +65,7 @@ type Shard struct {
 	checkFitness      func() error                          // see Config
 	tail              *tail
 	tick              *commitTick
+	reads             *admission.Queue // see AdmitRead
 	disk              *disk.Disk
 	damage            *damageHandler
 	isSolo            bool          // there are no other voters
@@ -169,6 +171,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	s.store = &lazyLog{logStore: s.behind, maxWritten: cfg.TruncateBytes, large: make(chan struct{}, 1)}
 	s.formerID = cfg.formerID
 	s.tick = cfg.tick
+	s.reads = cfg.reads
 	s.stopped, s.stop = context.WithCancel(context.Background())
 
 	meta, err := st.Meta()

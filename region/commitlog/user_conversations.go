@@ -115,6 +115,13 @@ func (f *Feed) readRequested() {
 }
 
 func (f *Feed) readConversations(user string) (conversationsAtRow, error) {
+	ticket, err := f.shard.reads.Wait(f.leader.ctx, user)
+	if err != nil {
+		return conversationsAtRow{}, &NotLeader{}
+	}
+	defer ticket.Leave()
+	yieldToOthers()
+
 	if !f.shard.acquire() {
 		return conversationsAtRow{}, ErrUnavailable
 	}

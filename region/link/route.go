@@ -10,6 +10,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -70,6 +71,7 @@ func explainRerouted(ctx context.Context, err error) error {
 
 // Invoke implements grpc.ClientConnInterface on the current route.
 func (r *router) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
+	admission.Leave(ctx)
 	route := r.route()
 	ctx, release := bindCall(ctx, route.ended)
 	defer release()
@@ -81,6 +83,7 @@ func (r *router) Invoke(ctx context.Context, method string, args, reply any, opt
 func (r *router) NewStream(
 	ctx context.Context, desc *grpc.StreamDesc, method string, opts ...grpc.CallOption,
 ) (grpc.ClientStream, error) {
+	admission.Leave(ctx)
 	route := r.route()
 	until := route.ended
 	if (desc.ClientStreams && desc.ServerStreams) || method == linkpb.Region_Read_FullMethodName {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -358,6 +359,7 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	read := s.region.History.Page
 	if q.GetIsRead() {
 		read = s.region.History.Read
+		ctx = shard.WithReader(ctx, "@"+strings.Join(query.AskedRegions, ",")) // a region takes turns like one user
 	}
 	page, err := read(ctx, conv, query)
 	if err != nil {

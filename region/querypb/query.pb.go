@@ -191,7 +191,8 @@ type AskRequest struct {
 	//	*AskRequest_Placement
 	//	*AskRequest_KeysInUse
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
-	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"` // the user on whose behalf a conversation, its members or a page are read: they must be a member
+	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"`   // the user on whose behalf a conversation, its members or a page are read: they must be a member
+	Reader        string          `protobuf:"bytes,4200,opt,name=reader,proto3" json:"reader,omitempty"` // the user whose client has requested a bulk query, which then waits for its turn
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -729,6 +730,13 @@ func (x *AskRequest) GetKeysInUse() bool {
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
+	}
+	return ""
+}
+
+func (x *AskRequest) GetReader() string {
+	if x != nil {
+		return x.Reader
 	}
 	return ""
 }
@@ -2779,6 +2787,7 @@ type AskReply struct {
 	Zones                []*logpb.Zone                 `protobuf:"bytes,1020,rep,name=zones,proto3" json:"zones,omitempty"`
 	Placement            *logpb.Placement              `protobuf:"bytes,1100,opt,name=placement,proto3" json:"placement,omitempty"`
 	KeysInUse            *logpb.KeysInUse              `protobuf:"bytes,1900,opt,name=keys_in_use,json=keysInUse,proto3" json:"keys_in_use,omitempty"`
+	BusyRetryMs          int64                         `protobuf:"varint,4200,opt,name=busy_retry_ms,json=busyRetryMs,proto3" json:"busy_retry_ms,omitempty"` // if set, a query with a reader got no turn, and may be repeated after this time
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3189,6 +3198,13 @@ func (x *AskReply) GetKeysInUse() *logpb.KeysInUse {
 		return x.KeysInUse
 	}
 	return nil
+}
+
+func (x *AskReply) GetBusyRetryMs() int64 {
+	if x != nil {
+		return x.BusyRetryMs
+	}
+	return 0
 }
 
 // Found is as in package commitlog.
@@ -3839,7 +3855,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xfc\x15\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x16\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3905,7 +3921,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
 	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12!\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12\x16\n" +
-	"\x06member\x18< \x01(\tR\x06memberB\x04\n" +
+	"\x06member\x18< \x01(\tR\x06member\x12\x17\n" +
+	"\x06reader\x18\xe8  \x01(\tR\x06readerB\x04\n" +
 	"\x02of\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
@@ -4044,7 +4061,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xb0\x14\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd5\x14\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -4108,7 +4125,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x10has_lost_trimmed\x18\xc3\a \x01(\bR\x0ehasLostTrimmed\x12*\n" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
 	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
-	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUseJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
+	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\x12#\n" +
+	"\rbusy_retry_ms\x18\xe8  \x01(\x03R\vbusyRetryMsJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +

@@ -58,6 +58,17 @@ func (m *AskRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		}
 		i -= size
 	}
+	if len(m.Reader) > 0 {
+		i -= len(m.Reader)
+		copy(dAtA[i:], m.Reader)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Reader)))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xc2
+	}
 	if len(m.Member) > 0 {
 		i -= len(m.Member)
 		copy(dAtA[i:], m.Member)
@@ -2874,6 +2885,15 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.BusyRetryMs != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.BusyRetryMs))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x86
+		i--
+		dAtA[i] = 0xc0
+	}
 	if len(m.Blocks) > 0 {
 		for iNdEx := len(m.Blocks) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.Blocks[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -4241,6 +4261,10 @@ func (m *AskRequest) SizeVT() (n int) {
 	l = len(m.Member)
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	l = len(m.Reader)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -5793,6 +5817,9 @@ func (m *AskReply) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.BusyRetryMs != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.BusyRetryMs))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -8027,6 +8054,38 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				}
 				m.Of = &AskRequest_Blocks{Blocks: v}
 			}
+			iNdEx = postIndex
+		case 4200:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Reader", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Reader = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
@@ -13724,6 +13783,25 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4200:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field BusyRetryMs", wireType)
+			}
+			m.BusyRetryMs = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.BusyRetryMs |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -14,6 +14,7 @@ func (s Shard) Activity(ctx context.Context, q *logpb.ActivityQuery) (*logpb.Act
 }
 
 var activityQuery = register(query[*logpb.ActivityQuery, *logpb.ActivityPage]{
+	isBulk: true,
 	encodeRequest: func(q *logpb.ActivityQuery) *request {
 		return &request{Of: &querypb.AskRequest_Activity{Activity: q}}
 	},

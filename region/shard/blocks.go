@@ -18,6 +18,7 @@ func (s Shard) BlocksAmong(ctx context.Context, candidates []state.Block) ([]sta
 }
 
 var blocksQuery = register(query[*querypb.BlocksQuery, []state.Block]{
+	isBulk: true,
 	encodeRequest: func(q *querypb.BlocksQuery) *request {
 		return &request{Of: &querypb.AskRequest_Blocks{Blocks: q}}
 	},

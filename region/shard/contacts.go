@@ -20,6 +20,7 @@ func (s Shard) Contacts(ctx context.Context, user string, others []string) ([]st
 }
 
 var contactsQuery = register(query[*querypb.ContactsQuery, []state.Contact]{
+	isBulk: true,
 	encodeRequest: func(q *querypb.ContactsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Contacts{Contacts: q}}
 	},

@@ -36,6 +36,7 @@ type conversationResult struct {
 }
 
 var conversationQuery = register(query[conversationArgs, conversationResult]{
+	isBulk: true,
 	encodeRequest: func(q conversationArgs) *request {
 		return &request{Of: &querypb.AskRequest_Conversation{Conversation: q.conv[:]}, Member: q.user}
 	},
@@ -70,6 +71,7 @@ func (s Shard) StoredConversations(ctx context.Context, user string) ([]*state.V
 }
 
 var conversationsQuery = register(query[*querypb.ConversationsQuery, []*state.View]{
+	isBulk: true,
 	encodeRequest: func(q *querypb.ConversationsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Conversations{Conversations: q}}
 	},
@@ -94,6 +96,7 @@ func (s Shard) JoinedConversations(
 }
 
 var joinedConversationsQuery = register(query[*querypb.JoinedConversationsQuery, []event.Conv]{
+	isBulk: true,
 	encodeRequest: func(q *querypb.JoinedConversationsQuery) *request {
 		return &request{Of: &querypb.AskRequest_JoinedConversations{JoinedConversations: q}}
 	},
@@ -157,6 +160,7 @@ type membersArgs struct {
 }
 
 var membersQuery = register(query[membersArgs, Members]{
+	isBulk: true,
 	encodeRequest: func(q membersArgs) *request {
 		x := &querypb.MembersQuery{Conv: q.conv[:], After: q.after, Limit: toUint32(q.limit)}
 		x.ReceiptsUpTo = toUint32(q.receiptsUpTo)

@@ -69,6 +69,7 @@ type pageArgs struct {
 }
 
 var pageQuery = register(query[pageArgs, Page]{
+	isBulk: true,
 	encodeRequest: func(q pageArgs) *request {
 		x := &querypb.PageQuery{
 			Conv:         q.conv[:],
@@ -143,6 +144,7 @@ type messagesArgs struct {
 }
 
 var messagesQuery = register(query[messagesArgs, []*event.Event]{
+	isBulk: true,
 	encodeRequest: func(q messagesArgs) *request {
 		x := &querypb.MessagesQuery{Conv: q.conv[:], Ids: logpb.FromIDs(q.ids)}
 		return &request{Of: &querypb.AskRequest_Messages{Messages: x}, Member: q.user}
@@ -179,6 +181,7 @@ type changesArgs struct {
 }
 
 var changesQuery = register(query[changesArgs, []state.Changes]{
+	isBulk: true,
 	encodeRequest: func(q changesArgs) *request {
 		x := &querypb.ChangesQuery{Conv: q.conv[:], Ids: logpb.FromIDs(q.ids), Upto: logpb.FromCursor(q.upto)}
 		return &request{Of: &querypb.AskRequest_Changes{Changes: x}, Member: q.user}

@@ -13,6 +13,7 @@ func (s Shard) List(ctx context.Context, q *logpb.ListQuery) ([]*logpb.Listed, e
 }
 
 var listQuery = register(query[*logpb.ListQuery, []*logpb.Listed]{
+	isBulk:        true,
 	encodeRequest: func(q *logpb.ListQuery) *request { return &request{Of: &querypb.AskRequest_List{List: q}} },
 	decodeRequest: field((*request).GetList),
 	read:          leader.List,

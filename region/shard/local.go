@@ -56,6 +56,14 @@ func (s local) ClientFeed(_ context.Context, after uint64, _ func() commitlog.Su
 }
 
 func (s local) Query(ctx context.Context, q Query) error {
+	if user := q.Reader(); user != "" {
+		ticket, err := s.shard.AdmitRead(ctx, user)
+		if err != nil {
+			return err
+		}
+		defer ticket.Leave()
+	}
+
 	l, err := s.shard.Leader()
 	if err != nil {
 		return err

@@ -21,6 +21,7 @@ func (s Shard) Profiles(ctx context.Context, q *querypb.ProfilesQuery) (FoundPro
 }
 
 var profilesQuery = register(query[*querypb.ProfilesQuery, FoundProfiles]{
+	isBulk: true,
 	encodeRequest: func(q *querypb.ProfilesQuery) *request {
 		return &request{Of: &querypb.AskRequest_Profiles{Profiles: q}}
 	},

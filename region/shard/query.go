@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"time"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -34,6 +36,8 @@ type query[A, R any] struct {
 	// emptyIfUnsupported means that a leader that predates the query has no such data, so the result is the zero value
 	// instead of ErrUnsupported.
 	emptyIfUnsupported bool
+	// isBulk means that read may go through many keys for a client: see WithReader.
+	isBulk bool
 }
 
 // leader is what a query reads, with the context of the caller.
@@ -69,6 +73,10 @@ func register[A, R any](q query[A, R]) *query[A, R] {
 // ask runs the query on the leader of a shard.
 func (q *query[A, R]) ask(ctx context.Context, s Shard, args A) (result R, err error) {
 	c := &call[A, R]{query: q, args: args}
+	if q.isBulk {
+		c.reader = readerOf(ctx)
+	}
+
 	switch err := s.Query(ctx, c); {
 	case err == nil:
 		return c.result, nil
@@ -98,9 +106,16 @@ func (s Shard) Answer(ctx context.Context, r *querypb.AskRequest) (*querypb.AskR
 		return nil, ErrUnsupported
 	}
 
+	if r.GetReader() != "" {
+		ctx = WithReader(ctx, r.GetReader())
+	}
+
 	a, err := q.answer(ctx, s, r)
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
 		return &reply{MembershipChecked: true, NotMember: true}, nil
+	}
+	if busy, ok := errors.AsType[*admission.BusyError](err); ok {
+		return &reply{BusyRetryMs: busy.RetryAfter.Milliseconds()}, nil
 	}
 	if err != nil {
 		return nil, err
@@ -119,12 +134,15 @@ type Query interface {
 	Request() *querypb.AskRequest
 	// Receive decodes the result from the leader's reply.
 	Receive(*querypb.AskReply) error
+	// Reader returns the user in whose turn the query runs, or "" if it runs at once.
+	Reader() string
 }
 
 // call implements Query for one run of a query.
 type call[A, R any] struct {
 	query  *query[A, R]
 	args   A
+	reader string
 	result R
 }
 
@@ -133,9 +151,19 @@ func (c *call[A, R]) Run(ctx context.Context, view commitlog.LeaderView) (err er
 	return err
 }
 
-func (c *call[A, R]) Request() *request { return c.query.encodeRequest(c.args) }
+func (c *call[A, R]) Request() *request {
+	r := c.query.encodeRequest(c.args)
+	r.Reader = c.reader
+	return r
+}
+
+func (c *call[A, R]) Reader() string { return c.reader }
 
 func (c *call[A, R]) Receive(a *reply) (err error) {
+	if ms := a.GetBusyRetryMs(); ms > 0 {
+		busy := &admission.BusyError{RetryAfter: time.Duration(ms) * time.Millisecond}
+		return fmt.Errorf("%w: %w", ErrUnavailable, busy)
+	}
 	if a.GetNotMember() && c.query.memberOf != nil {
 		return state.NotMember(c.query.memberOf(c.args))
 	}
@@ -156,6 +184,8 @@ func (read localRead) Run(_ context.Context, view commitlog.LeaderView) error { 
 
 // Request returns the cheapest query. It only confirms that the other node still leads the shard.
 func (localRead) Request() *request { return lastRowQuery.encodeRequest(noArgs{}) }
+
+func (localRead) Reader() string { return "" }
 
 func (localRead) Receive(*reply) error {
 	return fmt.Errorf("%w: another node leads the shard", ErrUnavailable)

@@ -13,6 +13,7 @@ func (s Shard) Rooms(ctx context.Context, q *logpb.RoomsQuery) (*logpb.ListedRoo
 }
 
 var roomsQuery = register(query[*logpb.RoomsQuery, *logpb.ListedRooms]{
+	isBulk:             true,
 	encodeRequest:      func(q *logpb.RoomsQuery) *request { return &request{Of: &querypb.AskRequest_Rooms{Rooms: q}} },
 	decodeRequest:      field((*request).GetRooms),
 	read:               leader.Rooms,

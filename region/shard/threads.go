@@ -18,6 +18,7 @@ func (s Shard) Threads(ctx context.Context, q *logpb.ThreadsQuery) ([]*logpb.Thr
 }
 
 var threadsQuery = register(query[*logpb.ThreadsQuery, []*logpb.ThreadView]{
+	isBulk: true,
 	encodeRequest: func(q *logpb.ThreadsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Threads{Threads: q}}
 	},

@@ -18,6 +18,7 @@ import (
 	"github.com/sony/gobreaker/v2"
 	"golang.org/x/time/rate"
 
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/shard"
@@ -192,6 +193,7 @@ var errTimeout = errors.New("the database did not respond")
 // query runs an operation for at most Config.Timeout. If recent operations have failed, it returns ErrUnavailable
 // instead.
 func (s *Store) query(ctx context.Context, operation operationFunc) error {
+	admission.Leave(ctx)
 	ctx, cancel := context.WithTimeoutCause(ctx, s.cfg.Timeout, errTimeout)
 	defer cancel()
 	defer s.slow.track(s.slowAfter())()

@@ -116,6 +116,7 @@ func (n *Node) commitLogGauges() *gauges {
 		applied = g.add("parley_shard_applied_index", "Index of the last entry that this voter has applied.", "shard")
 		version = g.add("parley_shard_entry_version", "Entry version that the shard uses.", "shard")
 		voterUp = g.add("parley_voter_up", "1 if this voter sees the other voter in gossip, else 0.", "voter")
+		reads   = g.add("parley_log_reads_waiting", "Clients' reads, from all nodes, that wait for this voter.")
 
 		rolledBack = g.add("parley_shard_rolled_back",
 			"1 if the shard accepts nothing because its disks were rolled back or a second copy has written, else 0.",
@@ -154,6 +155,7 @@ func (n *Node) commitLogGauges() *gauges {
 				}
 			}
 			if i == 0 {
+				emit(reads, float64(s.Reads().Waiting()))
 				free, reserve := s.DiskSpace()
 				emit(diskFree, float64(free))
 				emit(diskReserve, float64(reserve))
