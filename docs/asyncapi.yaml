@@ -956,7 +956,7 @@ components:
       payload: { $ref: '#/components/schemas/server.outage' }
     server.progress:
       name: progress
-      summary: 'Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`.'
+      summary: 'A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`.'
       payload: { $ref: '#/components/schemas/server.progress' }
     server.thread:
       name: thread

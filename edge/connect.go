@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/admission"
 )
 
 // entryPoint is the region and the node to which a client is connected.
@@ -68,15 +69,22 @@ func (s *Server) route(conn connection.Conn, entry entryPoint, h clientHello, on
 		endConnection(err)
 	}
 	defer func() {
+		h.ticket.Leave()
 		if refusal != nil {
 			validity.Close()
 		}
 	}()
 
 	if h.home != s.region.Name() {
+		h.ticket.Leave()
 		if isDone, refusal := s.routeAway(conn, entry, &h, onEnd); isDone || refusal != nil {
 			return refusal
 		}
+	}
+
+	// A sign-in that has waited for an election or a failover is one of many that continue at the same moment.
+	if refusal := s.awaitSignInSlot(s.ctx, conn, &h); refusal != nil {
+		return refusal.reason
 	}
 
 	sess, err := s.openSession(conn, entry, h)
@@ -86,7 +94,7 @@ func (s *Server) route(conn connection.Conn, entry entryPoint, h clientHello, on
 	case err != nil:
 		onEnd(&connection.CloseError{Code: wire.CloseGoingAway, Reason: err.Error()})
 	default:
-		s.serveLocal(conn, sess, onEnd)
+		s.serveLocal(conn, sess, h.ticket, onEnd)
 	}
 	return nil
 }
@@ -99,7 +107,7 @@ func (s *Server) refuse(conn connection.Conn, e *wire.Error) error {
 }
 
 // serveLocal serves a client whose home is this region, and calls onEnd when the client has disconnected.
-func (s *Server) serveLocal(conn connection.Conn, sess *session, onEnd func(error)) {
+func (s *Server) serveLocal(conn connection.Conn, sess *session, signIn *admission.Ticket, onEnd func(error)) {
 	end := func(err error) {
 		var c *connection.CloseError
 		if errors.As(err, &c) {
@@ -110,10 +118,11 @@ func (s *Server) serveLocal(conn connection.Conn, sess *session, onEnd func(erro
 		onEnd(err)
 	}
 
-	select {
-	case <-sess.ready:
-		conn.ServeReads(sess.dispatcher.Handle, end)
-	case <-sess.Context.Done():
-		end(sess.Context.Err())
+	isWelcomed := awaitWelcome(conn, sess)
+	signIn.Leave()
+	if !isWelcomed {
+		end(nil)
+		return
 	}
+	conn.ServeReads(sess.dispatcher.Handle, end)
 }

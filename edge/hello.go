@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
@@ -31,11 +32,12 @@ type clientHello struct {
 	hello      *wire.Hello
 	msg        []byte // the encoded frame, after resolveCookie
 	identity   auth.Identity
-	scope      *policy.Scope    // nil for a person
-	validity   *tokens.Validity // route closes it
-	home       string           // the user's home region
-	receivedAt time.Time        // by the clock of the latency recorder
-	isProbe    bool             // nothing was checked; serveProbe does that
+	scope      *policy.Scope     // nil for a person
+	validity   *tokens.Validity  // route closes it
+	ticket     *admission.Ticket // the sign-in's slot, which route leaves; may be nil
+	home       string            // the user's home region
+	receivedAt time.Time         // by the clock of the latency recorder
+	isProbe    bool              // nothing was checked; serveProbe does that
 }
 
 // requestType returns the request type under which the latency recorder counts the hello.
@@ -118,19 +120,8 @@ func (s *Server) readHello(conn connection.Conn, entry entryPoint) (h clientHell
 		}
 
 		msg = resolveCookie(entry.cookie, hello, msg)
-		ctx, cancel := progress.WithTimeout(s.ctx, policy.Timeout)
-		defer cancel()
-		refusal := s.refuseCutOff(&h)
-		if refusal == nil {
-			refusal = s.authenticate(ctx, &h)
-		}
-		if refusal == nil {
-			refusal = s.findHome(ctx, &h, entry)
-		}
-		if refusal == nil {
-			refusal = s.registerToken(ctx, &h)
-		}
-		if refusal != nil {
+		if refusal := s.checkHello(conn, entry, &h); refusal != nil {
+			h.ticket.Leave()
 			return s.refuseHello(conn, refusal)
 		}
 
@@ -144,6 +135,28 @@ func (s *Server) readHello(conn connection.Conn, entry entryPoint) (h clientHell
 	return h, err
 }
 
+// checkHello fills in h, or returns why the hello isn't accepted.
+func (s *Server) checkHello(conn connection.Conn, entry entryPoint, h *clientHello) *helloRefusal {
+	ctx, cancel := progress.WithTimeout(s.ctx, policy.Timeout)
+	defer cancel()
+
+	if refusal := s.refuseCutOff(h); refusal != nil {
+		return refusal
+	}
+	if refusal := s.authenticate(ctx, h); refusal != nil {
+		return refusal
+	}
+	if refusal := s.awaitSignInSlot(ctx, conn, h); refusal != nil {
+		return refusal
+	}
+
+	ctx = admission.WithTicket(ctx, h.ticket)
+	if refusal := s.findHome(ctx, h, entry); refusal != nil {
+		return refusal
+	}
+	return s.registerToken(ctx, h)
+}
+
 // authenticate verifies the token, and waits for the client's turn to sign in.
 func (s *Server) authenticate(ctx context.Context, h *clientHello) *helloRefusal {
 	var err error
@@ -153,12 +166,7 @@ func (s *Server) authenticate(ctx context.Context, h *clientHello) *helloRefusal
 	}
 
 	if wait := s.reconnects.WaitForSignIn(s.ctx, s.rules.Load().Limits.ReconnectsPerSecond); wait > 0 {
-		return &helloRefusal{wait: wait, reason: &wire.Error{
-			Re:      h.hello.ID,
-			Code:    wire.CodeUnavailable,
-			Message: "too many clients are connecting: try again later",
-			RetryMS: wait.Milliseconds() + 1,
-		}}
+		return refuseForNow(h, wait)
 	}
 
 	return s.refuseFailed(h, err)
@@ -171,6 +179,7 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		var err error
 		h.home, err = s.region.Homes.SignIn(ctx, h.identity.User, h.identity.Home)
 		if errors.Is(err, shard.ErrUnavailable) || (err == nil && s.isUnserved(h.home, entry)) {
+			h.ticket.Leave()
 			h.home, err = s.signInAfterFailover(ctx, h.identity, h.home, err)
 		}
 		if errors.Is(err, homes.ErrAway) && h.isOfNewUser() {

@@ -66,7 +66,8 @@ func newMetrics(to prometheus.Registerer) *metrics {
 		OnClose:      m.addClosed,
 	}
 
-	for _, kind := range []string{wire.TypeTyping, wire.TypeWatch, wire.TypeHistory, wire.TypeSend, wire.TypeJoin} {
+	shed := []string{wire.TypeHello, wire.TypeTyping, wire.TypeWatch, wire.TypeHistory, wire.TypeSend, wire.TypeJoin}
+	for _, kind := range shed {
 		m.refusedFrames.WithLabelValues(kind, request.RefusedForLoad) // exported from the start, too
 	}
 	m.events = m.sent.WithLabelValues(wire.TypeEvent)
@@ -111,6 +112,10 @@ func (s *Server) registerGauges(to prometheus.Registerer) {
 		func() float64 { return float64(s.connections()) })
 	gauge("parley_sessions", "Sessions on this node, including those of roaming clients.", nil,
 		func() float64 { return float64(s.Sessions()) })
+	gauge("parley_sign_ins_waiting", "Clients that wait for this node to begin their sign-in.", nil,
+		func() float64 { return float64(s.signIns.Waiting()) })
+	gauge("parley_reads_waiting", "Reads and replays that wait for this node to begin them.", nil,
+		func() float64 { return float64(s.reads.Waiting()) })
 	gauge("parley_send_queue_bytes", "Bytes waiting to be written to clients, beyond 16 KiB per client.", nil,
 		func() float64 { return float64(s.queues.Charged()) })
 	with.NewCounterFunc(prometheus.CounterOpts{

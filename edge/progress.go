@@ -13,8 +13,8 @@ import (
 // progressPause is the minimum time between two progress frames. It is well below the timeouts of clients.
 const progressPause = 750 * time.Millisecond
 
-// withProgressFrames returns a context for serving a client. While data for the client is crossing a narrow link
-// between regions, which the client can't see, it calls send with a progress frame. send may block.
+// withProgressFrames returns a context for serving a client. While a request waits in a queue, or its data crosses a
+// narrow link between regions, it calls send with a progress frame. send may block.
 func withProgressFrames(ctx context.Context, hello *wire.Hello, send func(wire.ServerFrame)) context.Context {
 	if !hello.Progress {
 		return ctx

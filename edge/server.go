@@ -19,6 +19,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/internal/workers"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -51,6 +52,8 @@ type Server struct {
 	addresses  limits.Addresses
 	anonymous  *limits.Throttle
 	reconnects limits.ReconnectPace
+	signIns    *admission.Queue
+	reads      *admission.Queue
 	nearest    *nearest.Tracker
 
 	mu       sync.Mutex
@@ -71,6 +74,8 @@ func New(cfg Config) *Server {
 		leaders:   make([]leaderCheck, len(cfg.Region.Shards())),
 		tokens:    tokens.NewRegistry(cfg.Region),
 		overload:  limits.NewOverload(len(cfg.Region.Shards())),
+		signIns:   limits.NewQueue(),
+		reads:     limits.NewQueue(),
 		nearest:   nearest.NewTracker(cfg.Region.Name(), cfg.RegionURLs, cfg.Now),
 		anonymous: limits.NewThrottle(anonymousBurst),
 		conns:     newConnectionSet(),
@@ -121,6 +126,7 @@ func (s *Server) connectParts() {
 		Region:       s.region,
 		Queues:       s.queues,
 		Overload:     s.overload,
+		Reads:        s.reads,
 		Latency:      cfg.Latency,
 		OnRow:        s.applyRow,
 		OnRowsMissed: s.reconnectAll,
@@ -134,6 +140,7 @@ func (s *Server) connectParts() {
 		Hub:         s.hub,
 		Queues:      s.queues,
 		Overload:    s.overload,
+		Reads:       s.reads,
 		Verifier:    s.verifier,
 		Marks:       request.NewMarkWriter(s.region, s.log),
 		Presence:    cfg.Presence,

@@ -4369,8 +4369,9 @@ func (f *Outage) decode(r reader) *Error {
 	return r.err
 }
 
-// Progress says that data for this client is crossing a narrow link between regions, so that the client can restart
-// its timeouts. Only clients that have set Hello.Progress receive it, possibly before the Welcome.
+// Progress says that a request is waiting for a busy node, or that its data is crossing a narrow link between
+// regions, so that the client can restart its timeouts. Only clients that have set Hello.Progress receive it,
+// possibly before the Welcome.
 type Progress struct {
 }
 

@@ -1113,7 +1113,7 @@ export type OutageFrame = {
   convs: Array<string>;
 };
 
-/** Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`. */
+/** A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`. */
 export type ProgressFrame = {
   t: 'progress';
 };

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -25,6 +26,7 @@ type Config struct {
 	Queues *sendqueue.Group
 	// Overload learns of deliveries and of the sizes of rooms.
 	Overload *limits.Overload
+	Reads    *admission.Queue // bounds the reads and replays in progress
 	// Latency measures deliveries; nil for none.
 	Latency *latency.Recorder
 	// OnRow receives each row after the hub has applied it. OnRowsMissed is called when rows were compacted before this

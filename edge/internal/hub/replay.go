@@ -7,12 +7,14 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -191,9 +193,7 @@ func (s *Subscriber) replay() {
 			err  = s.Context.Err()
 		)
 		if retry.Sleep(s.Context, delay) {
-			ctx, cancel := progress.WithTimeout(s.Context, readTimeout)
-			page, err = s.hub.cfg.Region.History.Read(ctx, id, q)
-			cancel()
+			page, err = s.readMissed(id, q)
 		}
 		h.mu.Lock()
 		p.isReading = false
@@ -209,6 +209,19 @@ func (s *Subscriber) replay() {
 			s.replayFailedLocked(id, p, err)
 		}
 	}
+}
+
+// readMissed reads a page of a replay, in turn with the node's other reads.
+func (s *Subscriber) readMissed(id event.Conv, q history.Query) (history.Page, error) {
+	ticket, err := s.hub.cfg.Reads.Wait(s.Context, s.User)
+	if err != nil {
+		return history.Page{}, err
+	}
+	defer ticket.Leave()
+
+	ctx, cancel := progress.WithTimeout(admission.WithTicket(s.Context, ticket), readTimeout)
+	defer cancel()
+	return s.hub.cfg.Region.History.Read(shard.WithReader(ctx, s.User), id, q)
 }
 
 // replayFailedLocked handles an error of a read.

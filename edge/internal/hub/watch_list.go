@@ -76,7 +76,7 @@ func (w *WatchList) Watch(users []string, accept func(map[string]state.Contact) 
 	}
 
 	hidden := w.hide(users)
-	contacts, err := w.Contacts(users)
+	contacts, err := w.hub.contacts(shard.WithReader(w.Context, w.User), w.User, users)
 	isIncomplete := errors.Is(err, shard.ErrLost)
 	if isIncomplete {
 		for _, user := range users {

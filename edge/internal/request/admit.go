@@ -47,11 +47,7 @@ func (n *Node) admit(q request, role auth.Role, scope *policy.Scope, limit *limi
 	case !q.conv.IsZero() && !scope.HasConv(q.conv):
 		return denial{reason: refusedForAccess, message: "token: not permitted to access this conversation"}
 	case n.Overload.Refuses(q.Priority, q.room):
-		return denial{
-			reason:  RefusedForLoad,
-			message: "the node is overloaded: try again later",
-			wait:    limits.OverloadRetry(),
-		}
+		return overloaded(limits.OverloadRetry())
 	}
 
 	wait, isReserved := limit.Take(q.Bucket, q.Cost, now)
@@ -64,6 +60,11 @@ func (n *Node) admit(q request, role auth.Role, scope *policy.Scope, limit *limi
 		message = "rate limit exceeded for messages"
 	}
 	return denial{reason: refusedForRate, message: message, wait: wait, isReserved: isReserved}
+}
+
+// overloaded returns the denial of a request for which the node has no time.
+func overloaded(wait time.Duration) denial {
+	return denial{reason: RefusedForLoad, message: "the node is overloaded: try again later", wait: wait}
 }
 
 // reject counts a refused request, and returns its error.

@@ -10,8 +10,10 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // MalformedType is the label in Node.Received for messages that are not valid frames.
@@ -53,7 +55,7 @@ func (d *Dispatcher) Handle(msg []byte) error {
 
 	switch r.order {
 	case inline:
-		d.run(r, f, q, turn{})
+		d.run(s.Context, r, f, q, turn{})
 	case parallel:
 		d.startParallel(r, f, q)
 	default:
@@ -136,10 +138,26 @@ func (d *Dispatcher) startParallel(r *frameType, f wire.ClientFrame, q request) 
 		defer s.order.running.release()
 
 		s.Queue.WaitForSpace()
-		if s.Token.Err() == nil {
-			d.run(r, f, q, turn{})
+		switch {
+		case q.Priority == policy.Reads:
+			d.runRead(r, f, q)
+		case s.Token.Err() == nil:
+			d.run(s.Context, r, f, q, turn{})
 		}
 	}()
+}
+
+// runRead is run for a read, which first waits in the node's queue.
+func (d *Dispatcher) runRead(r *frameType, f wire.ClientFrame, q request) {
+	s := d.session
+	ticket, err := s.Reads.Enter(s.Context, s.User, limits.Patience(progress.IsObserved(s.Context)))
+	defer ticket.Leave()
+
+	if busy, ok := errors.AsType[*admission.BusyError](err); ok {
+		s.Queue.Send(s.reject(f.RequestID(), q, overloaded(busy.RetryAfter)))
+	} else if err == nil && s.Token.Err() == nil {
+		d.run(shard.WithReader(admission.WithTicket(s.Context, ticket), s.User), r, f, q, turn{})
+	}
 }
 
 // startOrdered calls run on its own goroutine, once fewer than maxRequests ordered requests are in progress.
@@ -151,15 +169,14 @@ func (d *Dispatcher) startOrdered(r *frameType, f wire.ClientFrame, q request) {
 	}
 
 	go func() {
-		d.run(r, f, q, t)
+		d.run(s.Context, r, f, q, t)
 		s.order.end(t)
 	}()
 }
 
 // run handles a frame in its turn and within its deadline, and queues the response.
-func (d *Dispatcher) run(r *frameType, f wire.ClientFrame, q request, t turn) {
+func (d *Dispatcher) run(ctx context.Context, r *frameType, f wire.ClientFrame, q request, t turn) {
 	s := d.session
-	ctx := s.Context
 	if q.Deadline != policy.NoDeadline {
 		var cancel context.CancelFunc
 		ctx, cancel = progress.WithTimeout(ctx, q.Deadline)
@@ -175,7 +192,9 @@ func (d *Dispatcher) run(r *frameType, f wire.ClientFrame, q request, t turn) {
 			response, err = r.handle(ctx, s, f)
 		}
 	}
-	if err != nil {
+	if busy, ok := errors.AsType[*admission.BusyError](err); ok { // at a voter
+		response = s.reject(f.RequestID(), q, overloaded(busy.RetryAfter))
+	} else if err != nil {
 		response = s.errorFrame(f.RequestID(), q.conv, err)
 	}
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -24,6 +25,8 @@ const maxSpans = 100
 
 // searchMessages finds messages that the user may read.
 func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.ServerFrame, error) {
+	admission.Leave(ctx) // searches are slow, and have their own queue on the voters
+
 	if s.NoSearch {
 		return nil, refusal(wire.CodeUnsupported, "t: message search is disabled on this server")
 	}

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -33,6 +34,7 @@ type Node struct {
 	Hub      *hub.Hub
 	Queues   *sendqueue.Group
 	Overload *limits.Overload
+	Reads    *admission.Queue // bounds the reads and replays in progress
 	Verifier *tokens.Verifier
 	Marks    *MarkWriter
 	Presence *presence.Tracker

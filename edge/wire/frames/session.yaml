@@ -195,11 +195,12 @@ server:
   - name: progress
     number: 2600
     summary: >-
-      Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in
-      `hello`, possibly before `welcome`.
+      A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients
+      that set `progress` in `hello`, possibly before `welcome`.
     doc: >-
-      Progress says that data for this client is crossing a narrow link between regions, so that the client can restart
-      its timeouts. Only clients that have set Hello.Progress receive it, possibly before the Welcome.
+      Progress says that a request is waiting for a busy node, or that its data is crossing a narrow link between
+      regions, so that the client can restart its timeouts. Only clients that have set Hello.Progress receive it,
+      possibly before the Welcome.
     pushed: true
 
 objects:

@@ -7951,8 +7951,8 @@ func (x *Outage) GetConvs() []string {
 	return nil
 }
 
-// Data for this client is crossing a narrow link between regions. Sent only to clients that set `progress` in
-// `hello`, possibly before `welcome`.
+// A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients
+// that set `progress` in `hello`, possibly before `welcome`.
 type Progress struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields

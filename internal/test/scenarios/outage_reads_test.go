@@ -467,3 +467,24 @@ func TestRoomsOpenWhileTheStandbyThatIntroducedThemIsStopped(t *testing.T) {
 		require.Equal(t, oldTexts, shownTexts(r.read(wire.History{Current: true})))
 	})
 }
+
+func TestReadsThatWaitForASilentRegionHoldNoSlots(t *testing.T) {
+	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+		r := newAgedRoom(t, w.World)
+		r.writeFresh()
+		var devices []*worldtest.User
+		for range 4 {
+			devices = append(devices, w.Region("bb").SignIn("ben"))
+		}
+
+		w.Cut("aa", "bb")
+		for _, device := range slices.Repeat(devices, 8) {
+			go func() { _, _ = device.History(t.Context(), wire.History{Conv: r.id, Message: r.old}) }()
+		}
+		synctest.Wait()
+
+		start := time.Now()
+		r.read(wire.History{Message: r.fresh})
+		require.Less(t, time.Since(start), 100*time.Millisecond, "in virtual time")
+	})
+}
