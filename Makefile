@@ -162,6 +162,10 @@ check-round-trips: ## count the round trips of a first sign-in, a directory page
 check-scale: ## measure a region with 20,000 users, or with USERS
 	$(SLOW) check-scale -timeout 30m $(if $(USERS),-users $(USERS))
 
+.PHONY: check-crowds
+check-crowds: ## send crowds to nodes with 1 GiB, and check their latency, CPU time and peak memory (on an idle machine)
+	$(SLOW) check-crowds -timeout 40m $(if $(CROWD),-crowd $(CROWD))
+
 .PHONY: check-aging
 check-aging: ## check that a node needs no more memory or work after 40 days of virtual time (2 minutes)
 	GOGC=400 .ci/in-memory $(SLOW) check-aging -timeout 30m

@@ -112,7 +112,7 @@ func (l *load) onEvent(e *event.Event) {
 }
 
 // processorTime returns the processor time of a process, as Linux counts it.
-func processorTime(b *testing.B, pid int) time.Duration {
+func processorTime(b testing.TB, pid int) time.Duration {
 	b.Helper()
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	require.NoError(b, err)
