@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/internal/util/admission"
 )
 
 // shortTimeout is the Config.Timeout of tests that wait for it.
@@ -55,6 +56,20 @@ func TestOperationsHaveADeadline(t *testing.T) {
 
 	_, err := openReader(t, url, 50*time.Millisecond).position(t.Context(), 0)
 	require.ErrorContains(t, err, "the database did not respond within 50ms")
+}
+
+func TestReadThatWaitsForTheDatabaseHoldsNoSlot(t *testing.T) {
+	t.Parallel()
+	st := openReader(t, migratedDatabase(t), time.Hour)
+	_, err := st.prepare(t.Context()) // a ticket would also expire during a slow first connection
+	require.NoError(t, err)
+	ticket, err := admission.NewQueue(1, 1).Wait(t.Context(), "ann")
+	require.NoError(t, err)
+
+	require.NoError(t, st.query(admission.WithTicket(t.Context(), ticket), func(context.Context, map[string]string) error {
+		require.False(t, ticket.IsHeld())
+		return nil
+	}))
 }
 
 // fillPool opens all connections of a store.
