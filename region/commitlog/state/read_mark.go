@@ -77,15 +77,14 @@ func checkReadUser(m *logpb.ReadMark) error {
 }
 
 // raiseReadMark raises a user's read mark and returns it, or nil if it covered upto already.
-func (t *txn) raiseReadMark(c *conversation, user string, upto event.Cursor) (event.Cursor, error) {
+func (t *txn) raiseReadMark(c *conversation, user string, upto event.Cursor) (*logpb.ReadMark, error) {
 	m, err := t.readMark(c.id, user)
 	have := logpb.ToCursor(m.GetUpto())
 	if err != nil || have.Covers(upto) {
 		return nil, err
 	}
-	have = have.Max(upto)
 	m.User = user
-	return have, t.putReadMark(c, m, have)
+	return m, t.putReadMark(c, m, have.Max(upto))
 }
 
 // raiseReadMarks is raiseReadMark for the users of a join.
@@ -141,16 +140,11 @@ func (t *txn) raiseAndSendReadMark(c *conversation, user string, upto event.Curs
 	}
 
 	if t.version >= versionReadMarks {
-		m, err := t.readMark(c.id, user)
-		if err != nil {
-			return err
-		}
-
 		var hasBlocked, isBlocked bool
 		if c.hasBlocks {
 			hasBlocked, isBlocked, err = t.blocksBetween(c.id, user)
 		}
-		t.sendReadMark(c, m, except, hasBlocked || isBlocked)
+		t.sendReadMark(c, read, except, hasBlocked || isBlocked)
 		return err
 	}
 
@@ -160,7 +154,7 @@ func (t *txn) raiseAndSendReadMark(c *conversation, user string, upto event.Curs
 			return slices.Contains(except, region)
 		})
 	}
-	m := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: logpb.FromCursor(read), Members: uint32(c.memberCount())}
+	m := &logpb.ReadMark{Conv: c.id[:], User: user, Upto: read.GetUpto(), Members: uint32(c.memberCount())}
 	return t.addRow(&ReadMarksRaised{[]*logpb.ReadMark{m}}, destinations...)
 }
 
