@@ -22,6 +22,8 @@ type pooledTable struct {
 	gets int
 	idle *pebble.Iterator // may be nil
 	held *pebble.Iterator // owns the value that Get has returned, until that is closed
+	// missing is the latest key that an iterator didn't find. Queries ask for settings again with each conversation.
+	missing []byte
 }
 
 // iterator is a Pebble iterator that may belong to an iteratorPool.
@@ -69,6 +71,10 @@ func (p *iteratorPool) take(t *pooledTable, low, high []byte) (iterator, error) 
 // Get implements keyReader.
 func (p *iteratorPool) Get(key []byte) ([]byte, io.Closer, error) {
 	t := p.table(key[0])
+	if bytes.Equal(key, t.missing) {
+		return nil, nil, pebble.ErrNotFound
+	}
+
 	t.gets++
 	if t.gets == 1 || t.held != nil { // an iterator doesn't pay for a single key
 		return p.snapshot.Get(key)
@@ -89,6 +95,7 @@ func (p *iteratorPool) Get(key []byte) ([]byte, io.Closer, error) {
 	if errors.Join(err, it.Close()) != nil {
 		return p.snapshot.Get(key) // it stops at the newest value, so a damaged file below that doesn't matter
 	}
+	t.missing = append(t.missing[:0], key...)
 	return nil, nil, pebble.ErrNotFound
 }
 
