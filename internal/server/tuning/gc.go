@@ -17,9 +17,9 @@ const (
 	// However small the heap is, it may grow between two garbage collections by what the process allocates in
 	// targetInterval: from minHeadroom to maxHeadroom bytes. So only a busy node pays with memory for fewer
 	// collections. The memory limit still applies.
-	targetInterval = 1500 * time.Millisecond
+	targetInterval = 8 * time.Second
 	minHeadroom    = 16 << 20
-	maxHeadroom    = 96 << 20
+	maxHeadroom    = 128 << 20
 	// minGCPercent keeps collections rare in a heap that consists mostly of caches.
 	minGCPercent = 25
 	// minHeap is the size below which the Go runtime does not distinguish heaps.

@@ -37,6 +37,6 @@ func TestBytesWithoutPointersAreNotDoubled(t *testing.T) {
 
 func TestHeadroomFollowsTheAllocationRate(t *testing.T) {
 	require.EqualValues(t, minHeadroom, headroomFor(16<<20, time.Minute))
-	require.EqualValues(t, 40<<20, headroomFor(16<<20, 600*time.Millisecond))
+	require.EqualValues(t, 64<<20, headroomFor(16<<20, 2*time.Second))
 	require.EqualValues(t, maxHeadroom, headroomFor(16<<20, 0))
 }
