@@ -1864,6 +1864,7 @@ components:
         better: { $ref: '#/components/schemas/place', description: 'A region that may be nearer to the client.' }
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
         now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds. Only with `incomplete`.' }
+        no_blocks: { type: boolean, description: 'The user blocks nobody, so the client needn''t request `blocks`. Without it, that is unknown.' }
     server.pong:
       type: object
       required: [t, re]

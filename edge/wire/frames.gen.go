@@ -4191,6 +4191,8 @@ type Welcome struct {
 	Incomplete bool
 	// The server's time, in Unix milliseconds. Only with `incomplete`.
 	Now int64
+	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
+	NoBlocks bool
 }
 
 // Type returns "welcome".
@@ -4232,6 +4234,9 @@ func (f *Welcome) appendTo(dst []byte) []byte {
 	if f.Now != 0 {
 		dst = appendInt(append(dst, `,"now":`...), f.Now)
 	}
+	if f.NoBlocks {
+		dst = appendBool(append(dst, `,"no_blocks":`...), f.NoBlocks)
+	}
 	return append(dst, '}')
 }
 
@@ -4253,6 +4258,7 @@ func (f *Welcome) decode(r reader) *Error {
 	f.Better = optObject(&r, "better", (*reader).place)
 	f.Incomplete = r.boolean("incomplete")
 	f.Now = r.number("now")
+	f.NoBlocks = r.boolean("no_blocks")
 	return r.err
 }
 

@@ -319,6 +319,7 @@ func serverFrames() []ServerFrame {
 		&Gap{Conv: convA, Head: curA, Unavailable: true},
 		&Error{Re: 2, Code: CodeUnavailable, Message: "try again", RetryMS: 500, Reason: ReasonHistory},
 		&Thread{Re: 27, Conv: convA, Root: hidden.Ref, Replies: 1, Incomplete: true},
+		&Welcome{Re: 1, User: "alice", Session: "s", Region: "us-east", Home: "us-east", Node: "n", HeartbeatMS: 1, NoBlocks: true},
 	}
 }
 

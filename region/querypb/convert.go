@@ -39,6 +39,7 @@ func FromViews(views []*state.View) []*View {
 			Hidden:         v.Hidden,
 			HasBlocked:     v.HasBlocked,
 			IsBlocked:      v.IsBlocked,
+			BlocksNobody:   v.BlocksNobody,
 			Zone:           v.Zone,
 			Settings:       v.Settings,
 		}
@@ -99,6 +100,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 			Hidden:            x.GetHidden(),
 			HasBlocked:        x.GetHasBlocked(),
 			IsBlocked:         x.GetIsBlocked(),
+			BlocksNobody:      x.GetBlocksNobody(),
 			Zone:              x.GetZone(),
 			Settings:          x.GetSettings(),
 		}

@@ -3512,6 +3512,7 @@ type View struct {
 	Hidden         bool                   `protobuf:"varint,61,opt,name=hidden,proto3" json:"hidden,omitempty"` // likewise; see state.View
 	HasBlocked     bool                   `protobuf:"varint,62,opt,name=has_blocked,json=hasBlocked,proto3" json:"has_blocked,omitempty"`
 	IsBlocked      bool                   `protobuf:"varint,63,opt,name=is_blocked,json=isBlocked,proto3" json:"is_blocked,omitempty"`
+	BlocksNobody   bool                   `protobuf:"varint,4201,opt,name=blocks_nobody,json=blocksNobody,proto3" json:"blocks_nobody,omitempty"`
 	Unread         *Unread                `protobuf:"bytes,800,opt,name=unread,proto3" json:"unread,omitempty"`
 	Topic          string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
 	Settings       *logpb.RoomSettings    `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
@@ -3742,6 +3743,13 @@ func (x *View) GetHasBlocked() bool {
 func (x *View) GetIsBlocked() bool {
 	if x != nil {
 		return x.IsBlocked
+	}
+	return false
+}
+
+func (x *View) GetBlocksNobody() bool {
+	if x != nil {
+		return x.BlocksNobody
 	}
 	return false
 }
@@ -4148,7 +4156,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x9c\t\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xc2\t\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4183,7 +4191,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\vhas_blocked\x18> \x01(\bR\n" +
 	"hasBlocked\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18? \x01(\bR\tisBlocked\x120\n" +
+	"is_blocked\x18? \x01(\bR\tisBlocked\x12$\n" +
+	"\rblocks_nobody\x18\xe9  \x01(\bR\fblocksNobody\x120\n" +
 	"\x06unread\x18\xa0\x06 \x01(\v2\x17.parley.query.v1.UnreadR\x06unread\x12\x15\n" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +

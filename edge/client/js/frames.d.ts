@@ -1076,6 +1076,8 @@ export type WelcomeFrame = {
   incomplete?: true;
   /** The server's time, in Unix milliseconds. Only with `incomplete`. */
   now?: number;
+  /** The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown. */
+  no_blocks?: true;
 };
 
 /** The response to `ping`. */

@@ -22,6 +22,9 @@ func (s *Session) Welcome(
 		frame.Now = time.Now().UnixMilli()
 	}
 
+	mayBlock := slices.ContainsFunc(views, func(v *state.View) bool { return !v.BlocksNobody })
+	frame.NoBlocks = !mayBlock && !frame.Incomplete && s.Scope == nil
+
 	views = slices.DeleteFunc(views, func(v *state.View) bool { return v.Hidden })
 	latestFirst(views)
 	listed := views[:min(len(views), commitlog.MaxCompleteViews)]

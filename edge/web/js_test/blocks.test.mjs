@@ -89,3 +89,13 @@ test('a message that overtakes the response to hiding a conversation brings it b
   await hidden;
   assert.equal(client.list().length, 1);
 });
+
+test('a welcome without blocks replaces the request, and ends the stored blocks', async () => {
+  const tab = await Tab.start(room);
+  await tab.socket.answer('blocks', blocks(['bob']));
+  assert.equal(tab.client.blocks.silences('bob'), true);
+
+  await tab.again({ ...room, no_blocks: true });
+  assert.equal(tab.client.blocks.silences('bob'), false);
+  assert.deepEqual(tab.socket.take('blocks'), []);
+});

@@ -142,6 +142,10 @@ server:
         number: 1101
         type: ms
         description: The server's time, in Unix milliseconds. Only with `incomplete`.
+      - name: no_blocks
+        number: 4200
+        type: boolean
+        description: The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
 
   - name: pong
     number: 12

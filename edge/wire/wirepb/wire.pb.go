@@ -7636,7 +7636,9 @@ type Welcome struct {
 	// Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.
 	Incomplete *bool `protobuf:"varint,1100,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	// The server's time, in Unix milliseconds. Only with `incomplete`.
-	Now           *uint64 `protobuf:"varint,1101,opt,name=now,proto3,oneof" json:"now,omitempty"`
+	Now *uint64 `protobuf:"varint,1101,opt,name=now,proto3,oneof" json:"now,omitempty"`
+	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
+	NoBlocks      *bool `protobuf:"varint,4200,opt,name=no_blocks,json=noBlocks,proto3,oneof" json:"no_blocks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7788,6 +7790,13 @@ func (x *Welcome) GetNow() uint64 {
 		return *x.Now
 	}
 	return 0
+}
+
+func (x *Welcome) GetNoBlocks() bool {
+	if x != nil && x.NoBlocks != nil {
+		return *x.NoBlocks
+	}
+	return false
 }
 
 type OK struct {
@@ -10885,7 +10894,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"incomplete\x18\x05 \x01(\bH\x01R\n" +
 	"incomplete\x88\x01\x01B\b\n" +
 	"\x06_afterB\r\n" +
-	"\v_incomplete\"\xec\x04\n" +
+	"\v_incomplete\"\x9d\x05\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -10908,13 +10917,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"incomplete\x18\xcc\b \x01(\bH\x04R\n" +
 	"incomplete\x88\x01\x01\x12\x16\n" +
-	"\x03now\x18\xcd\b \x01(\x04H\x05R\x03now\x88\x01\x01B\b\n" +
+	"\x03now\x18\xcd\b \x01(\x04H\x05R\x03now\x88\x01\x01\x12!\n" +
+	"\tno_blocks\x18\xe8  \x01(\bH\x06R\bnoBlocks\x88\x01\x01B\b\n" +
 	"\x06_callsB\t\n" +
 	"\a_betterB\v\n" +
 	"\t_push_keyB\r\n" +
 	"\v_encryptionB\r\n" +
 	"\v_incompleteB\x06\n" +
-	"\x04_now\"3\n" +
+	"\x04_nowB\f\n" +
+	"\n" +
+	"_no_blocks\"3\n" +
 	"\x02OK\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x15\n" +
 	"\x03now\x18\x02 \x01(\x04H\x00R\x03now\x88\x01\x01B\x06\n" +

@@ -77,3 +77,26 @@ func TestBlockedUserNotifiesNowhere(t *testing.T) {
 		hook.waitFor(w, "forgiven")
 	})
 }
+
+func TestWelcomeSaysIfTheUserBlocksNobody(t *testing.T) {
+	run(t, worldtest.Config{Regions: []string{"aa"}, Voters: 3}, func(t *testing.T, w *world) {
+		blocksNobody := func(user string) bool {
+			welcome, err := w.Region("aa").SignIn(user).Connected(w.ctx)
+			require.NoError(t, err)
+			return welcome.NoBlocks
+		}
+		ann := w.aa.user("ann")
+		ann.CreateRoom("tea", w.aa.user("abe"))
+		direct, err := ann.Create(w.ctx, wire.Create{Kind: event.ConvDM, Members: []string{"abe"}})
+		require.NoError(t, err)
+		require.True(t, blocksNobody("ann"))
+
+		require.NoError(t, ann.Block(w.ctx, direct.ID))
+		require.NoError(t, ann.Remove(w.ctx, direct.ID, "ann"))
+		require.False(t, blocksNobody("ann"), "the conversation is hidden")
+		require.True(t, blocksNobody("abe"), "he doesn't learn of her block")
+
+		require.NoError(t, ann.Unblock(w.ctx, direct.ID))
+		require.True(t, blocksNobody("ann"))
+	})
+}

@@ -41,6 +41,7 @@ type View struct {
 	Hidden            bool         // the user has left a direct conversation, which has no new messages since
 	HasBlocked        bool         // the user has blocked the other user
 	IsBlocked         bool         // the other user has blocked them
+	BlocksNobody      bool         // the opposite of HasBlocked, but also set in incomplete views; false if unknown
 
 	RetentionDays uint32 // for how long messages are kept; 0 for forever
 	ExpiredBefore int64  // earlier messages are deleted or about to be, in Unix milliseconds; 0 for none
@@ -152,6 +153,7 @@ func (r Reader) latestWhere(c *conversation, among Selection, matches func(*even
 // addUserFields adds the fields that depend on the user, whose read mark is m.
 func (r Reader) addUserFields(v *View, c *conversation, user string, m *logpb.ReadMark, limit *countLimit) (err error) {
 	v.Read = logpb.ToCursor(m.GetUpto())
+	v.BlocksNobody = !m.GetDmSettings().GetBlocks()
 
 	v.Unread, err = r.countUnread(c, user, v.Read, limit)
 	if DamageOf(err) != nil { // see preview
@@ -212,6 +214,7 @@ func (c *conversation) view(region string) *View {
 		Active:            c.lastListedAt.Stamp,
 		Zone:              c.zone,
 		Settings:          c.settings,
+		BlocksNobody:      !c.hasBlocks,
 	}
 }
 
@@ -319,12 +322,20 @@ func (r Reader) conversations(user string, maxComplete int, withHidden bool) (vi
 	limit := newCountLimit()
 	for i, c := range convs {
 		views[i] = c.View
-		if maxComplete <= 0 {
+		if maxComplete <= 0 && c.BlocksNobody {
 			continue
 		}
 
 		mark, err := r.readMark(c.ID, user)
-		if err == nil && c.Kind == event.ConvDM {
+		if err != nil {
+			return nil, err
+		}
+		c.BlocksNobody = !mark.GetDmSettings().GetBlocks()
+		if maxComplete <= 0 {
+			continue
+		}
+
+		if c.Kind == event.ConvDM {
 			c.Hidden, err = r.isStillHidden(c.conv, mark)
 		}
 		if err == nil && !c.Hidden {

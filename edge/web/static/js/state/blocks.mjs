@@ -1,5 +1,6 @@
 // Whom the user has blocked. The conversations don't tell, because those with blocked users may be hidden or unlisted.
 
+/** @import { Welcome } from '../../../../client/js/index.d.ts' */
 /** @import { Client } from './client.mjs' */
 
 const RETRY = 5000; // ms after which a failed or incomplete list is requested again
@@ -17,9 +18,10 @@ export class Blocks {
   /** @param {Client} client */
   constructor(client) {
     this.#client = client;
-    client.onFrame('welcome', () => {
+    client.onFrame('welcome', (/** @type {Welcome} */ { no_blocks: isEmpty }) => {
       this.#marked.clear();
-      this.#reload();
+      if (isEmpty) this.#clear();
+      else this.#reload();
     });
     client.onFrame('mark', this.#onMark.bind(this));
   }
@@ -48,6 +50,13 @@ export class Blocks {
     this.#marked.set(conv, Boolean(settings.blocked));
     this.isKnownEmpty = false;
     this.#reload();
+  }
+
+  #clear() {
+    this.#requests += 1;
+    this.loading = Promise.resolve();
+    this.isKnownEmpty = true;
+    this.#client.store.set(this.#name, null);
   }
 
   #reload() {
