@@ -22,7 +22,10 @@ users still have time to type.
 
 Without --url, it starts two regions as parley init configures them, and adds TLS for clients,
 PostgreSQL, encryption at rest and standbys. It then also reports what a message costs: CPU time,
-Raft entries, SQL write transactions and client traffic.`
+Raft entries, SQL write transactions and client traffic.
+
+To size a deployment, give the users --conversations and let them --reconnect-every so often. With
+--edges, the report separates the CPU time and memory of voters and edge nodes.`
 
 func newBench() *cobra.Command {
 	c := &cobra.Command{
@@ -38,6 +41,7 @@ printing results.
 Without --url, it starts nodes as processes on this machine, waits until their shards and leaders are
 balanced, and also measures their CPU time, memory and disk use.`,
 		Example: `  parley bench web
+  parley bench web --connections 3000 --rate 5 --conversations 50 --reconnect-every 10m --edges 1
   parley bench rooms
   parley bench rooms --init --payload 71 --rate 2000
   parley bench rooms --nodes 3 --rate 2000 --duration 1m --html rooms.html
@@ -150,6 +154,13 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.IntVar(&cfg.Watch, "watch", 0,
 			"users that each client watches; a client counts as connected once it has all their statuses")
 	}
+	if cfg.Name == "web" || cfg.Name == "storm" {
+		f.IntVar(&cfg.Conversations, "conversations", 0,
+			"direct conversations and rooms to give each user first; clients then load them as the web client does")
+	}
+	if cfg.Name == "web" {
+		f.DurationVar(&cfg.ReconnectEvery, "reconnect-every", 0, "average time between two reconnects of a client")
+	}
 }
 
 // addNodeFlags adds the flags that select or configure the nodes under test.
@@ -168,6 +179,7 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	switch cfg.Name {
 	case "web":
 		f.IntVar(&cfg.Nodes, "nodes", 3, "without --url: number of nodes to start in each region: 1, 3 or 5")
+		f.IntVar(&cfg.Edges, "edges", 0, "without --url: edge nodes to add to each region, which get all its clients")
 		f.IntVar(&cfg.Shards, "shards", config.Defaults().Log.Shards, "without --url: the nodes' log.shards")
 		f.BoolVar(&cfg.Search, "search", true, "without --url: index messages for search")
 		f.BoolVar(&cfg.Database, "database", true, "without --url: start PostgreSQL, which must be installed")
@@ -188,8 +200,10 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 				"to report the CPU time per message without theirs")
 		return
 	case "storm":
+		f.BoolVar(&cfg.Init, "init", false, "configure the nodes with parley init and TLS")
+		f.IntVar(&cfg.Edges, "edges", 0, "with --init: edge nodes to add, which get all clients")
 		f.BoolVar(&cfg.Kill, "kill", false,
-			"with --nodes 3: connect all clients to one node and kill it, so that they reconnect to the other two")
+			"with --nodes 3: connect all clients to one node and kill it, so that they reconnect to the others")
 		f.IntVar(&cfg.Reconnects, "reconnects", cfg.Reconnects,
 			"without --url: the nodes' limits.reconnects_per_second")
 	case "overload", "event":

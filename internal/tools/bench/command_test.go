@@ -34,6 +34,8 @@ type report struct {
 		CPUSeconds        float64 `json:"cpu_seconds"`
 		BusiestCPUSeconds float64 `json:"busiest_cpu_seconds"`
 		BusiestDiskBytes  int     `json:"busiest_disk_bytes"`
+
+		Nodes []workload.NodeUsage `json:"nodes"`
 	} `json:"server"`
 	Deployment *workload.DeploymentUsage `json:"deployment"`
 }
@@ -108,6 +110,28 @@ func TestCommand(t *testing.T) {
 		require.Positive(t, r.Deployment.PerMessage.RaftEntries)
 	})
 
+	t.Run("web clients with accounts reconnect without losing a message", func(t *testing.T) {
+		const accounts = " --connections 10 --conversations 5 --reconnect-every 1s --rate 50 --duration 1s"
+		r, err := runBench(t, program, "web --nodes 1 --shards 1 --database=false"+accounts)
+		require.NoError(t, err)
+		require.EqualValues(t, 500, r.Delivered)
+		require.EqualValues(t, 10, r.Reconnects.Count)
+	})
+
+	t.Run("a storm moves the clients of a killed edge node", func(t *testing.T) {
+		r, err := runBench(t, program, "storm --connections 10 --conversations 5 --init --nodes 3 --shards 1 --edges 2 --kill")
+		require.NoError(t, err)
+		require.EqualValues(t, 10, r.Latency.Count)
+
+		var running []string
+		for _, node := range r.Server.Nodes {
+			if node.ResidentBytes > 0 {
+				running = append(running, node.Name+" "+node.Role)
+			}
+		}
+		require.Equal(t, []string{"us-east-1 voter", "us-east-2 voter", "us-east-3 voter", "us-east-5 edge"}, running)
+	})
+
 	t.Run("the nodes run the binary in --server", func(t *testing.T) {
 		_, err := runBench(t, program, "rooms --init --server "+filepath.Join(dir, "missing"))
 		require.ErrorContains(t, err, "missing: no such file")
@@ -160,16 +184,20 @@ func TestCommand(t *testing.T) {
 
 	t.Run("errors name what would be right", func(t *testing.T) {
 		for flags, want := range map[string]string{
-			"rooms --url http://127.0.0.1:1":    "--url requires --secret-file",
-			"connect --connections 7 --watch 2": "want a multiple of 3",
-			"rooms --nodes 4":                   "--nodes 4: want 1, 3 or 5",
-			"rooms --replicas 3":                "--nodes 1: want at least 3",
-			"rooms --nodes 4 --replicas 2":      "--replicas 2: want 3 or 5",
-			"rooms --shards 0":                  "--shards 0: want 1 to 64",
-			"rooms --profiles p":                "--profiles requires --init",
-			"rooms --init --replicas 3":         "want no --url or --replicas",
-			"web --nodes 2":                     "--nodes 2: want 1, 3 or 5",
-			"storm --kill":                      "--kill requires --nodes 3",
+			"rooms --url http://127.0.0.1:1":          "--url requires --secret-file",
+			"connect --connections 7 --watch 2":       "want a multiple of 3",
+			"rooms --nodes 4":                         "--nodes 4: want 1, 3 or 5",
+			"rooms --replicas 3":                      "--nodes 1: want at least 3",
+			"rooms --nodes 4 --replicas 2":            "--replicas 2: want 3 or 5",
+			"rooms --shards 0":                        "--shards 0: want 1 to 64",
+			"rooms --profiles p":                      "--profiles requires --init",
+			"rooms --init --replicas 3":               "want no --url or --replicas",
+			"web --nodes 2":                           "--nodes 2: want 1, 3 or 5",
+			"storm --edges 2":                         "--edges requires --init",
+			"web --conversations 151":                 "--conversations 151: want 0 to 150",
+			"web --connections 30 --conversations 50": "want a multiple of 10 above 30",
+			"web --reconnect-every 1ms":               "--reconnect-every 1ms: want at least 1s",
+			"storm --kill":                            "--kill requires --nodes 3",
 		} {
 			_, err := runBench(t, program, flags)
 			require.ErrorContains(t, err, "exit status 2")

@@ -16,7 +16,6 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/event"
 )
 
 // Parley is a Parley service, in one region or several.
@@ -45,10 +44,9 @@ func (p *Parley) Connect(
 	if err != nil {
 		return nil, err
 	}
-	if _, err := c.signIn(nil); err != nil {
-		return nil, errors.Join(err, c.Close())
+	if _, err := c.start(nil); err != nil {
+		return nil, err
 	}
-	go c.read()
 	return c, nil
 }
 
@@ -92,8 +90,8 @@ func (p *Parley) dial(
 		receive:   receive,
 		failed:    failed,
 		onRefused: p.OnRefused,
-		keys:      rand.Text()[:8],
-		answers:   make(chan wire.ServerFrame, 1),
+		composer:  newComposer(),
+		answers:   make(chan wire.ServerFrame, maxAsked),
 		ended:     make(chan struct{}),
 	}, nil
 }
@@ -108,6 +106,7 @@ type parleyConn struct {
 	receive     func([]byte)
 	failed      func(error)
 	onRefused   func() // may be nil
+	isReading   bool   // start has succeeded
 	closed      atomic.Bool
 	answers     chan wire.ServerFrame // to a request other than a message
 
@@ -115,11 +114,9 @@ type parleyConn struct {
 	hello          wire.Hello // its options
 	onEvent        func(position)
 	onConversation func()
+	onSent         func()
 
-	// Owned by the goroutine that sends.
-	frame []byte
-	keys  string // of this connection's messages
-	sent  uint64
+	composer // owned by the goroutine that sends
 
 	// Owned by the goroutine that reads; last can be read by others once ended is closed.
 	buffer   bytes.Buffer
@@ -132,10 +129,30 @@ type parleyConn struct {
 	ended           chan struct{}
 }
 
+// composer numbers a client's messages.
+type composer struct {
+	frame []byte
+	keys  string // the prefix of the idempotency keys
+	sent  uint64
+}
+
+func newComposer() composer { return composer{keys: rand.Text()[:8]} }
+
 // position is how far a connection has received its conversation. The origin is a copy.
 type position struct {
 	origin []byte
 	seq    uint64
+}
+
+// start signs in, and starts to read frames. After an error, the connection is closed.
+func (c *parleyConn) start(cursors []wire.ConvCursor) (*wire.Welcome, error) {
+	welcome, err := c.signIn(cursors)
+	if err != nil {
+		return nil, errors.Join(err, c.Close())
+	}
+	c.isReading = true
+	go c.read()
+	return welcome, nil
 }
 
 // signIn sends hello and returns the welcome. No other goroutine may read yet.
@@ -146,6 +163,9 @@ func (c *parleyConn) signIn(cursors []wire.ConvCursor) (*wire.Welcome, error) {
 		return nil, err
 	}
 	msg, err := c.next()
+	for err == nil && bytes.HasPrefix(msg, isProgress) {
+		msg, err = c.next()
+	}
 	if err != nil {
 		return nil, fmt.Errorf("sign in as %s: %w", c.user, err)
 	}
@@ -184,6 +204,7 @@ var (
 	isSent      = []byte(`{"t":"sent",`)
 	isMark      = []byte(`{"t":"mark",`)
 	isTyping    = []byte(`{"t":"typing",`)
+	isProgress  = []byte(`{"t":"progress"`)
 	isPresence  = []byte(`{"t":"presence","user":"`)
 	quote       = []byte(`"`)
 	comma       = []byte(`,`)
@@ -223,7 +244,12 @@ func (c *parleyConn) readFrame() error {
 		return err
 	}
 	switch {
-	case bytes.HasPrefix(msg, isSent), bytes.HasPrefix(msg, isMark), bytes.HasPrefix(msg, isTyping):
+	case bytes.HasPrefix(msg, isSent):
+		if c.onSent != nil {
+			c.onSent()
+		}
+		return nil
+	case bytes.HasPrefix(msg, isMark), bytes.HasPrefix(msg, isTyping):
 		return nil
 	case bytes.HasPrefix(msg, isPresence):
 		user, _, _ := bytes.Cut(msg[len(isPresence):], quote)
@@ -245,12 +271,16 @@ func (c *parleyConn) readFrame() error {
 	if err != nil {
 		return fmt.Errorf("%w: %s", err, msg)
 	}
+	if _, ok := f.(*wire.Conversation); ok && c.onConversation != nil {
+		c.onConversation()
+	}
+	if re := f.Answers(); re != 0 && re < firstMessage {
+		c.answers <- f
+		return nil
+	}
+
 	switch f := f.(type) {
 	case *wire.Error:
-		if f.Re != 0 && f.Re < firstMessage {
-			c.answers <- f
-			return nil
-		}
 		if c.onRefused != nil && f.Retryable() {
 			c.onRefused()
 			return nil
@@ -261,15 +291,6 @@ func (c *parleyConn) readFrame() error {
 			"the client is too far behind for the server to replay the missed events: lower --rate or --resumes")
 	case *wire.Goaway:
 		return fmt.Errorf("the server is disconnecting its clients: %s", f.Reason)
-	case *wire.OK, *wire.Invitation:
-		c.answers <- f
-	case *wire.Conversation:
-		if c.onConversation != nil {
-			c.onConversation()
-		}
-		if f.Re != 0 {
-			c.answers <- f
-		}
 	}
 	return nil
 }
@@ -296,80 +317,14 @@ func (c *parleyConn) checkCaughtUp() {
 func (c *parleyConn) Send(room string, text []byte) error { return c.write(c.sendFrame(room, text)) }
 
 // sendFrame returns the frame of a new message, which is valid until the next call.
-func (c *parleyConn) sendFrame(room string, text []byte) []byte {
+func (c *composer) sendFrame(room string, text []byte) []byte {
 	c.sent++
 	c.frame = fmt.Appendf(c.frame[:0], `{"t":"send","id":%d,"conv":"%s","key":"%s-%d","text":"%s"}`,
 		c.sent+firstMessage, room, c.keys, c.sent, text)
 	return c.frame
 }
 
-// firstMessage is above the ids of other requests.
-const firstMessage = 1000
-
 func (c *parleyConn) Close() error {
 	c.closed.Store(true)
 	return c.ws.Close()
-}
-
-// ask sends a request and waits for its answer. It repeats the request if the service is too busy. Only one request may
-// be in flight.
-func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFrame, error) {
-	ctx, cancel := context.WithTimeout(ctx, answerWithin)
-	defer cancel()
-	for {
-		if err := c.write(wire.AppendClient(nil, f)); err != nil {
-			return nil, err
-		}
-		var answer wire.ServerFrame
-		select {
-		case answer = <-c.answers:
-		case <-c.ended:
-			return nil, fmt.Errorf("%s was disconnected before the response to a request", c.user)
-		case <-ctx.Done():
-			return nil, fmt.Errorf("no response to a request from %s: %w", c.user, ctx.Err())
-		}
-		refused, ok := answer.(*wire.Error)
-		if !ok {
-			return answer, nil
-		}
-		if refused.RetryMS == 0 {
-			return nil, fmt.Errorf("the server returned %s: %s", refused.Code, refused.Message)
-		}
-		select {
-		case <-time.After(time.Duration(refused.RetryMS) * time.Millisecond):
-		case <-ctx.Done():
-			return nil, ctx.Err()
-		}
-	}
-}
-
-// atOnce is the maximum number of users in one request.
-const atOnce = 200
-
-// CreateRoom implements Service.
-func (p *Parley) CreateRoom(ctx context.Context, members []Conn) (string, error) {
-	owner, ok := members[0].(*parleyConn)
-	if !ok {
-		return "", fmt.Errorf("connection of type %T: want one that this driver opened", members[0])
-	}
-	names := make([]string, 0, len(members))
-	for _, m := range members[1:] {
-		names = append(names, m.(*parleyConn).user)
-	}
-	first := names[:min(atOnce, len(names))]
-	answer, err := owner.ask(ctx, &wire.Create{ID: 2, Kind: event.ConvRoom, Name: "load", Members: first})
-	if err != nil {
-		return "", err
-	}
-	room, ok := answer.(*wire.Conversation)
-	if !ok {
-		return "", fmt.Errorf("create a room: unexpected response %T", answer)
-	}
-	for names = names[len(first):]; len(names) > 0; names = names[min(atOnce, len(names)):] {
-		_, err := owner.ask(ctx, &wire.Add{ID: 3, Conv: room.ID, Users: names[:min(atOnce, len(names))]})
-		if err != nil {
-			return "", err
-		}
-	}
-	return room.ID.String(), nil
 }

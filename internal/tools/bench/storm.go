@@ -86,24 +86,33 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 // maxAttempts is how often a client tries to connect before the run fails.
 const maxAttempts = 20
 
-// reconnect signs a user in. After a refusal the client connects again when the service says, and after any other
-// failure later each time.
-func reconnect(ctx context.Context, service Service, i int) (Conn, error) {
+// reconnect signs a user in, with keepConnecting.
+func reconnect(ctx context.Context, service Service, i int) (c Conn, err error) {
+	err = keepConnecting(ctx, func() (err error) {
+		c, err = service.Connect(ctx, i, user(i), func([]byte) {}, func(error) {})
+		return err
+	})
+	return c, err
+}
+
+// keepConnecting calls connect until it succeeds. After a refusal it waits as long as the service says, and after any
+// other failure longer each time.
+func keepConnecting(ctx context.Context, connect func() error) error {
 	for attempt := 1; ; attempt++ {
-		c, err := service.Connect(ctx, i, user(i), func([]byte) {}, func(error) {})
+		err := connect()
 		if err == nil || attempt == maxAttempts {
-			return c, err
+			return err
 		}
 		pause := time.Duration(attempt) * (minReconnect + rand.N(maxReconnect-minReconnect)) //nolint:gosec // not a secret
 		var refusal *wire.Error
 		if errors.As(err, &refusal) {
 			if !refusal.Retryable() {
-				return nil, err
+				return err
 			}
 			pause = cmp.Or(time.Duration(refusal.RetryMS)*time.Millisecond, pause)
 		}
 		if !retry.Sleep(ctx, pause) {
-			return nil, context.Cause(ctx)
+			return context.Cause(ctx)
 		}
 	}
 }

@@ -22,22 +22,25 @@ func TestShortPayloadHasTwelveWords(t *testing.T) {
 	require.InDelta(t, 12, float64(words)/messages, 1)
 }
 
-func TestPagesHaveTheWebClientsTiming(t *testing.T) {
+func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 	for file, want := range map[string]string{
-		"web/static/js/state/signals.mjs": fmt.Sprintf("const TYPINGEVERY = %d;", typingInterval.Milliseconds()),
-		"web/static/js/state/marks.mjs":   fmt.Sprintf("const EVERY = %d;", markDelay.Milliseconds()),
-		"client/js/connection.mjs":        fmt.Sprintf("const PINGEVERY = %d;", pingInterval.Milliseconds()),
+		"web/static/js/state/signals.mjs":  fmt.Sprintf("const TYPINGEVERY = %d;", typingInterval.Milliseconds()),
+		"web/static/js/state/marks.mjs":    fmt.Sprintf("const EVERY = %d;", markDelay.Milliseconds()),
+		"web/static/js/state/client.mjs":   fmt.Sprintf("const NEARBY = %d;", watchedPartners),
+		"web/static/js/state/activity.mjs": fmt.Sprintf("const COUNTED = %d;", activityPage),
+		"web/static/js/state/threads.mjs":  fmt.Sprintf("const PAGE = %d;", threadsPage),
+		"client/js/connection.mjs":         fmt.Sprintf("const PINGEVERY = %d;", pingInterval.Milliseconds()),
 	} {
 		source, err := os.ReadFile("../../../edge/" + file)
 		require.NoError(t, err)
-		require.Contains(t, strings.ReplaceAll(string(source), "_", ""), want, "update web.go to match %s", file)
+		require.Contains(t, strings.ReplaceAll(string(source), "_", ""), want, "update the benchmark to match %s", file)
 	}
 }
 
 func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		p := newPage(&parleyConn{ended: make(chan struct{})})
-		defer close(p.conn.ended)
+		p := newPage(nil)
+		defer p.end()
 		marks, pings := make(chan string, 10), make(chan string, 10)
 		go p.writeFrames(func(frame []byte) error {
 			if bytes.Contains(frame, []byte(`"t":"ping"`)) {

@@ -154,7 +154,7 @@ func (m *meter) report(result *bench.Result) (*DeploymentUsage, error) {
 		u.WithoutIdle = new(used.plus(-m.to.at.Sub(m.from.at).Seconds(), idle).per(messages))
 	}
 	if m.cfg.Search {
-		missing := float64(accepted) - m.to.indexed
+		missing := float64(m.cfg.accounts().Messages()) + float64(accepted) - m.to.indexed
 		acceptedRate := float64(max(accepted, 1)) / m.cfg.Duration.Seconds()
 		u.IndexLagSeconds = new(max(missing, 0) / acceptedRate)
 	}

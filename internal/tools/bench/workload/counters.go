@@ -26,6 +26,7 @@ const (
 	framesMetric  = "parley_frames_received_total"
 	bytesMetric   = "parley_sent_bytes_total"
 	indexedMetric = "parley_search_messages"
+	liveMetric    = "parley_memory_live_bytes"
 )
 
 // counters is the work that a deployment has done since its start.
@@ -49,14 +50,17 @@ func (b *localNodes) readCounters(ctx context.Context, hasSearch bool) (counters
 		c.NodeCPUMillis += 1000 * cpu.Seconds()
 	}
 
-	names := []string{entriesMetric, framesMetric, bytesMetric}
-	if hasSearch {
-		names = append(names, indexedMetric)
-	}
-
+	voters := len(b.admins) - b.edges
 	var reading errgroup.Group
 	metrics := make([]map[string]float64, len(b.admins))
 	for i, url := range b.admins {
+		names := []string{framesMetric, bytesMetric}
+		if i < voters {
+			names = append(names, entriesMetric)
+		}
+		if i < voters && hasSearch {
+			names = append(names, indexedMetric)
+		}
 		reading.Go(func() (err error) {
 			metrics[i], err = sumMetrics(ctx, url, names)
 			return err
@@ -70,9 +74,11 @@ func (b *localNodes) readCounters(ctx context.Context, hasSearch bool) (counters
 		c.RaftEntries += sums[entriesMetric]
 		c.ClientFrames += sums[framesMetric]
 		c.ClientBytes += sums[bytesMetric]
+	}
+	for _, sums := range metrics[:voters] {
 		c.indexed = min(c.indexed, sums[indexedMetric])
 	}
-	votersPerRegion := len(b.admins) / max(len(b.regions), 1)
+	votersPerRegion := voters / max(len(b.regions), 1)
 	c.RaftEntries /= float64(votersPerRegion)
 	if b.database == nil {
 		return c, nil
@@ -86,6 +92,18 @@ func (b *localNodes) readCounters(ctx context.Context, hasSearch bool) (counters
 	transactions, err := b.database.WriteTransactions(ctx)
 	c.SQLTransactions = float64(transactions)
 	return c, err
+}
+
+// measureLiveMemory records what each node of a deployment needs without its garbage.
+func (b *localNodes) measureLiveMemory(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	b.live = make([]int, len(b.pids))
+	for i, url := range b.admins {
+		sums, _ := sumMetrics(ctx, url, []string{liveMetric}) // a killed node or an earlier release has none
+		b.live[i] = int(sums[liveMetric])
+	}
 }
 
 // sumMetrics returns the named counters and gauges of a node, summed over their labels. It fails if one is missing.

@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/goccy/go-yaml"
 
@@ -37,22 +38,19 @@ func (b *localNodes) startDeployment(ctx context.Context, cfg *Config) error {
 	if len(regions) > 1 {
 		b.regions = regions
 	}
-	firstPort, err := freePorts(ctx, len(regions)*cfg.Nodes)
+	voters := len(regions) * cfg.Nodes
+	b.edges = len(regions) * cfg.Edges
+	firstPort, err := freePorts(ctx, voters+b.edges)
 	if err != nil {
 		return err
 	}
 
-	// Nodes alternate between the regions, and so do the members of a room.
 	out := filepath.Join(b.dir, "nodes")
-	args := []string{"init", "--out", out, "--shards", fmt.Sprint(cfg.Shards)}
-	for r, region := range regions {
-		var addresses []string
-		for n := range cfg.Nodes {
-			addresses = append(addresses, loopback(firstPort+n*len(regions)+r))
-		}
-		args = append(args, region+"="+strings.Join(addresses, ","))
+	err = b.initNodes(ctx, regions, firstPort, cfg.Nodes, "--out", out, "--shards", fmt.Sprint(cfg.Shards))
+	if err == nil && cfg.Edges > 0 {
+		err = b.initNodes(ctx, regions, firstPort+voters, cfg.Edges, "--out", out, "--role", transport.RoleEdge)
 	}
-	if err := b.runCommand(ctx, args...); err != nil {
+	if err != nil {
 		return err
 	}
 
@@ -64,6 +62,9 @@ func (b *localNodes) startDeployment(ctx context.Context, cfg *Config) error {
 		return err
 	}
 	settings := map[string]any{"search": cfg.Search, "data_dir": "data"}
+	if cfg.Reconnects > 0 {
+		settings["limits"] = map[string]any{"reconnects_per_second": cfg.Reconnects}
+	}
 	if cfg.Database {
 		if err := b.startDatabase(ctx, regions, settings); err != nil {
 			return err
@@ -71,12 +72,15 @@ func (b *localNodes) startDeployment(ctx context.Context, cfg *Config) error {
 	}
 
 	var files []string
-	for i := range len(regions) * cfg.Nodes {
-		dir := filepath.Join(out, fmt.Sprint(regions[i%len(regions)], "-", i/len(regions)+1))
+	for i := range voters + b.edges {
+		b.names = append(b.names, fmt.Sprint(regions[i%len(regions)], "-", i/len(regions)+1))
+		dir := filepath.Join(out, b.names[i])
 		files = append(files, filepath.Join(dir, setup.ConfigFile))
 		b.dataDirs = append(b.dataDirs, filepath.Join(dir, "data"))
-		b.urls = append(b.urls, "https://"+loopback(firstPort+i))
 		b.admins = append(b.admins, "http://"+loopback(firstPort+i+setup.AdminOffset))
+		if b.edges == 0 || i >= voters {
+			b.urls = append(b.urls, "https://"+loopback(firstPort+i))
+		}
 
 		if len(regions) > 1 {
 			settings["standby"] = regions[(i+1)%len(regions)]
@@ -90,6 +94,20 @@ func (b *localNodes) startDeployment(ctx context.Context, cfg *Config) error {
 		return err
 	}
 	return b.waitForRegions(ctx)
+}
+
+// initNodes runs parley init for a number of nodes in each region. Consecutive ports alternate between the regions, and
+// so do the members of a room.
+func (b *localNodes) initNodes(ctx context.Context, regions []string, firstPort, count int, flags ...string) error {
+	args := append([]string{"init"}, flags...)
+	for r, region := range regions {
+		var addresses []string
+		for n := range count {
+			addresses = append(addresses, loopback(firstPort+n*len(regions)+r))
+		}
+		args = append(args, region+"="+strings.Join(addresses, ","))
+	}
+	return b.runCommand(ctx, args...)
 }
 
 func loopback(port int) string { return fmt.Sprint("127.0.0.1:", port) }
@@ -204,6 +222,23 @@ func (b *localNodes) waitForRegions(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// waitForIndexes waits until each search index of a deployment has a number of messages.
+func (b *localNodes) waitForIndexes(ctx context.Context, messages int) error {
+	indexed, advancedAt := 0.0, time.Now()
+	for {
+		c, err := b.readCounters(ctx, true)
+		switch {
+		case err != nil || c.indexed >= float64(messages):
+			return err
+		case c.indexed > indexed:
+			indexed, advancedAt = c.indexed, c.at
+		case c.at.Sub(advancedAt) > b.timeout:
+			return fmt.Errorf("a search index has stopped at %.0f of %d messages", indexed, messages)
+		}
+		retry.Sleep(ctx, time.Second/2)
+	}
 }
 
 // checkSettled returns an error while a region is still setting itself up, or a part of it doesn't work.

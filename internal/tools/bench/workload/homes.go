@@ -25,6 +25,6 @@ func (r *run) homes(ctx context.Context) (*bench.Result, error) {
 	if !retry.Sleep(ctx, min(maxSettleTime, 2*homes.Day(r.Period)+2*time.Second)) {
 		return nil, ctx.Err()
 	}
-	load := &bench.Homes{Rooms: *r.measuredRooms()}
+	load := &bench.Homes{Rooms: *r.measuredRooms(ctx)}
 	return load.Run(ctx, r.service)
 }

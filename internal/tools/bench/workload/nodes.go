@@ -92,6 +92,7 @@ func startNodes(ctx context.Context, cfg *Config) (b *localNodes, err error) {
 		if err := os.WriteFile(file, nodeConfig(cfg, n, nodes, b.secretFile), 0o600); err != nil {
 			return b, err
 		}
+		b.names = append(b.names, n.Name)
 		b.urls = append(b.urls, "http://"+n.Edge)
 		b.dataDirs = append(b.dataDirs, filepath.Join(b.dir, "data-"+n.Name))
 		files = append(files, file)

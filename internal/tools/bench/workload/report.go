@@ -21,6 +21,7 @@ type Report struct {
 	Connections     int     `json:"connections"`
 	Members         int     `json:"members,omitempty"`
 	Payload         int     `json:"payload,omitempty"`
+	Conversations   int     `json:"conversations,omitempty"`
 	Nodes           int     `json:"nodes,omitempty"` // number of nodes that the benchmark has started
 	*bench.Result
 	Server     *ServerUsage     `json:"server,omitempty"`
@@ -42,6 +43,20 @@ type ServerUsage struct {
 	// The cost of a region without clients, and what a message adds to the cost of all regions. Both need Config.Idle.
 	IdleCoresPerRegion  float64 `json:"idle_cores_per_region,omitempty"`
 	CPUMicrosPerMessage float64 `json:"cpu_us_per_message,omitempty"`
+	// Nodes is missing if the nodes share a process.
+	Nodes []NodeUsage `json:"nodes,omitempty"`
+}
+
+// NodeUsage is the resource usage of one node during the load.
+type NodeUsage struct {
+	Name              string  `json:"name"`
+	Role              string  `json:"role"` // voter or edge
+	CPUSeconds        float64 `json:"cpu_seconds"`
+	Cores             float64 `json:"cores"`               // on average
+	ResidentBytes     int     `json:"resident_bytes"`      // at the end
+	PeakResidentBytes int     `json:"peak_resident_bytes"` // since the node's start
+	// LiveBytes is what the latest garbage collection couldn't free. It needs Config.Init.
+	LiveBytes int `json:"live_bytes,omitempty"`
 }
 
 // maxPairRows is how many pairs of regions the table has. With more, it shows the slowest.
@@ -75,6 +90,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 	}
 	if r.Lateness.Count > 0 {
 		row("of which send delay", r.Lateness)
+	}
+	if r.Reconnects.Count > 0 {
+		row("reconnects", r.Reconnects)
 	}
 	if err := w.Flush(); err != nil {
 		return err
@@ -120,7 +138,21 @@ func (r *Report) WriteTable(out io.Writer) error {
 			fmt.Fprintf(out, "%10.2f  %s\n", f.Value, f.Name)
 		}
 	}
+	if r.Server != nil && r.Conversations > 0 {
+		return writeNodes(out, r.Server.Nodes)
+	}
 	return nil
+}
+
+func writeNodes(out io.Writer, nodes []NodeUsage) error {
+	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
+	fmt.Fprintln(w, "\nNODE\tROLE\tCPU TIME\tCORES\tLIVE MEMORY\tRESIDENT\tPEAK RESIDENT")
+	for _, n := range nodes {
+		fmt.Fprintf(w, "%s\t%s\t%.1f s\t%.3f\t%.1f MB\t%d MB\t%d MB\n",
+			n.Name, n.Role, n.CPUSeconds, n.Cores,
+			float64(n.LiveBytes)/(1<<20), n.ResidentBytes>>20, n.PeakResidentBytes>>20)
+	}
+	return w.Flush()
 }
 
 //go:embed report.html

@@ -12,17 +12,21 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/parley-chat/parley/internal/tools/bench"
+	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // processes are the processes of a service on this machine.
 type processes struct {
 	pids     []int
-	dataDirs []string // of each process; nil if one process runs several nodes
+	names    []string // of each process; nil if one process runs several nodes
+	dataDirs []string // likewise
+	edges    int      // how many of the last processes don't vote
 	idle     usage    // before the first client
 	began    usage    // after the preparation of the load
 	measured usage    // at the end of the load
 
+	live      []int   // bytes that each process couldn't free at the end of the load; nil if that wasn't measured
 	idleCores float64 // without clients; 0 if that was not measured
 }
 
@@ -30,8 +34,8 @@ type processes struct {
 type usage struct {
 	cpu      []time.Duration // by process
 	disk     int64           // bytes in the largest data directory
-	resident int             // bytes, in all
-	peak     int             // the most resident bytes that any one process has had
+	resident []int           // bytes, by process
+	peak     []int           // the most resident bytes so far, by process
 	at       time.Time
 }
 
@@ -47,12 +51,12 @@ func (p *processes) usage() (usage, error) {
 			return u, err
 		}
 		u.cpu = append(u.cpu, time.Duration(s.CPUTime()*float64(time.Second)))
-		u.resident += s.ResidentMemory()
+		u.resident = append(u.resident, s.ResidentMemory())
 		status, err := process.NewStatus()
 		if err != nil {
 			return u, err
 		}
-		u.peak = max(u.peak, int(status.VmHWM))
+		u.peak = append(u.peak, int(status.VmHWM))
 	}
 	for _, dir := range p.dataDirs {
 		u.disk = max(u.disk, diskUsage(dir))
@@ -114,29 +118,60 @@ func (p *processes) report(cfg *Config, result *bench.Result) *ServerUsage {
 	if len(p.pids) == 0 {
 		return nil
 	}
-	var cpu, busiest float64
-	for i := range min(len(p.began.cpu), len(p.measured.cpu)) {
-		used := (p.measured.cpu[i] - p.began.cpu[i]).Seconds()
-		cpu, busiest = cpu+used, max(busiest, used)
-	}
+
 	seconds := p.measured.at.Sub(p.began.at).Seconds()
-	s := &ServerUsage{
-		CPUSeconds:        cpu,
-		Cores:             cpu / seconds,
-		ResidentBytes:     p.measured.resident,
-		PeakResidentBytes: p.measured.peak,
+	each := p.reportEach(seconds)
+	s := &ServerUsage{}
+	var busiest float64
+	for _, u := range each {
+		s.CPUSeconds += u.CPUSeconds
+		s.Cores += u.Cores
+		s.ResidentBytes += u.ResidentBytes
+		s.PeakResidentBytes = max(s.PeakResidentBytes, u.PeakResidentBytes)
+		busiest = max(busiest, u.CPUSeconds)
 	}
+
 	if cfg.Idle > 0 && !cfg.Init {
 		s.IdleCoresPerRegion = p.idleCores / float64(cfg.Regions)
-		s.CPUMicrosPerMessage = (cpu - p.idleCores*seconds) * 1e6 / float64(result.Sent)
+		s.CPUMicrosPerMessage = (s.CPUSeconds - p.idleCores*seconds) * 1e6 / float64(result.Sent)
 	}
 	if p.dataDirs != nil {
 		s.BusiestCPUSeconds, s.BusiestDiskBytes = busiest, p.measured.disk
+		s.Nodes = each
 	}
 	if cfg.Members > 0 {
 		s.CPUMicrosPerDelivery = s.CPUSeconds * 1e6 / float64(max(result.Delivered, 1))
-	} else if !cfg.Kill { // the memory of the killed node is missing
-		s.BytesPerConnection = (p.measured.resident - p.idle.resident) / cfg.Connections
+	} else if !cfg.Kill && cfg.Conversations == 0 { // a killed node and the creation of accounts would distort it
+		added := s.ResidentBytes
+		for _, resident := range p.idle.resident {
+			added -= resident
+		}
+		s.BytesPerConnection = added / cfg.Connections
 	}
 	return s
+}
+
+// reportEach returns the resource usage of each process, during a load that took so many seconds.
+func (p *processes) reportEach(seconds float64) []NodeUsage {
+	each := make([]NodeUsage, min(len(p.began.peak), len(p.measured.peak)))
+	for i := range each {
+		used := (p.measured.cpu[i] - p.began.cpu[i]).Seconds()
+		each[i] = NodeUsage{
+			Role:              transport.RoleVoter,
+			CPUSeconds:        used,
+			Cores:             used / seconds,
+			ResidentBytes:     p.measured.resident[i],
+			PeakResidentBytes: p.measured.peak[i],
+		}
+		if p.names != nil {
+			each[i].Name = p.names[i]
+		}
+		if p.live != nil {
+			each[i].LiveBytes = p.live[i]
+		}
+		if i >= len(p.pids)-p.edges {
+			each[i].Role = transport.RoleEdge
+		}
+	}
+	return each
 }

@@ -30,6 +30,9 @@ type Config struct {
 	Watch       int  // users whose presence each client watches
 	Binary      bool // clients use protobuf frames
 
+	Conversations  int           // in each user's account, besides the room with the load
+	ReconnectEvery time.Duration // for each client of web; 0 for never
+
 	// A service that is already running.
 	URLs       []string
 	SecretFile string
@@ -50,9 +53,13 @@ type Config struct {
 
 	// A deployment: the nodes to start get their configuration from parley init, and Nodes is per region.
 	Init       bool
+	Edges      int    // nodes per region that don't vote. If there are any, only they have clients
 	Database   bool   // adds PostgreSQL and encryption at rest
 	ProfileDir string // for CPU profiles of the nodes; "" for none
 }
+
+// maxEdges bounds Config.Edges, whose processes all run on one machine.
+const maxEdges = 16
 
 // loads are the workloads, by name.
 var loads = map[string]func(*run, context.Context) (*bench.Result, error){
@@ -78,12 +85,18 @@ func (c *Config) Check() error {
 		return errors.New("--secret-file requires --url: without it, the command generates its own secret")
 	case len(c.URLs) > 0 && (c.Server != "" || c.ProfileDir != ""):
 		return errors.New("--server and --profiles apply to nodes that the command starts: want no --url")
-	case c.Name == "rooms" && c.Init && (len(c.URLs) > 0 || c.Replicas != 0):
+	case c.Name != "web" && c.Init && (len(c.URLs) > 0 || c.Replicas != 0):
 		return errors.New("--init starts nodes that store every shard: want no --url or --replicas")
 	case c.ProfileDir != "" && !c.Init:
 		return errors.New("--profiles requires --init")
 	case c.Init && c.Nodes != 1 && c.Nodes != 3 && c.Nodes != 5:
 		return fmt.Errorf("--nodes %d: want 1, 3 or 5", c.Nodes)
+	case c.Edges < 0 || c.Edges > maxEdges:
+		return fmt.Errorf("--edges %d: want 0 to %d", c.Edges, maxEdges)
+	case c.Edges > 0 && !c.Init:
+		return errors.New("--edges requires --init")
+	case c.Edges > 0 && (c.Nodes == 1 || len(c.URLs) > 0):
+		return errors.New("--edges requires --nodes 3 or 5, and no --url")
 	case c.Replicas != 0 && c.Replicas != 3 && c.Replicas != 5:
 		return fmt.Errorf("--replicas %d: want 3 or 5, or 0 for every shard on every node", c.Replicas)
 	case c.Replicas > 0 && c.Nodes < c.Replicas:
@@ -102,6 +115,8 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--idle %s: want a positive duration, and no --url", c.Idle)
 	case c.Shards < 1 || c.Shards > config.MaxShards:
 		return fmt.Errorf("--shards %d: want 1 to %d", c.Shards, config.MaxShards)
+	case c.Kill && c.Edges == 1:
+		return errors.New("--kill with --edges 1 would leave no node for the clients: want --edges 2 or more")
 	case c.Kill && (c.Nodes != 3 || len(c.URLs) > 0):
 		return errors.New("--kill requires --nodes 3 and no --url: the command kills only nodes that it started")
 	case c.Connections < 1 || c.Rate <= 0:
@@ -110,14 +125,24 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--watch %d: want 0 to %d", c.Watch, wire.MaxUsers)
 	case c.Connections%(c.Watch+1) != 0:
 		return fmt.Errorf("--connections %d: want a multiple of %d with --watch %d", c.Connections, c.Watch+1, c.Watch)
-	case c.Members == 0:
-		return nil
+	case c.Watch > 0 && c.Conversations > 0:
+		return errors.New("--conversations makes clients watch the people in their conversations: want no --watch")
+	case c.ReconnectEvery < 0 || (c.ReconnectEvery > 0 && c.ReconnectEvery < time.Second):
+		return fmt.Errorf("--reconnect-every %s: want at least 1s, or 0 for never", c.ReconnectEvery)
+	}
+
+	if err := c.accounts().Check(); err != nil || c.Members == 0 {
+		return err
 	}
 	return c.roomsLoad().Check()
 }
 
 // hasRegions reports whether the workload runs on several regions.
 func (c *Config) hasRegions() bool { return c.Name == "regions" || c.Name == "homes" }
+
+func (c *Config) accounts() bench.Accounts {
+	return bench.Accounts{Users: c.Connections, Conversations: c.Conversations}
+}
 
 func (c *Config) roomsLoad() *bench.Rooms {
 	return &bench.Rooms{
@@ -137,7 +162,8 @@ type run struct {
 	service  *bench.Parley
 	regions  []string // the regions that the URLs are in, in turn; nil if all are in one region
 	servers  *processes
-	meter    *meter // nil unless the run has started a deployment
+	own      *localNodes // nil unless the run has started the nodes
+	meter    *meter      // nil unless the run has started a deployment, and sends messages
 	progress func(bench.Progress)
 }
 
@@ -171,8 +197,9 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		defer func() { err = errors.Join(err, own.stop()) }()
 		secret, r.SecretFile = own.secret, own.secretFile
 		r.URLs, r.regions, r.servers = own.urls, own.regions, &own.processes
-		if cfg.Init {
-			r.service.TLS = own.tls
+		r.own = own
+		r.service.TLS = own.tls
+		if cfg.Init && cfg.Members > 0 {
 			r.meter = &meter{cfg: &cfg, nodes: own}
 		} else if err := own.measureIdle(ctx, cfg.Idle, progress); err != nil {
 			return nil, err
@@ -183,6 +210,10 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 	r.service.Token = func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
 	}
+	if err := r.createAccounts(ctx, progress); err != nil {
+		return nil, err
+	}
+
 	result, err := loads[cfg.Name](r, ctx)
 	if err != nil {
 		return nil, err
@@ -195,6 +226,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		Connections:     cfg.Connections,
 		Members:         cfg.Members,
 		Payload:         cfg.Payload,
+		Conversations:   cfg.Conversations,
 		Nodes:           len(r.servers.pids),
 		Result:          result,
 		Server:          r.servers.report(&cfg, result),
@@ -205,15 +237,42 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 	return report, err
 }
 
+// createAccounts gives the users their conversations, and waits for the work that this causes in a deployment.
+func (r *run) createAccounts(ctx context.Context, progress io.Writer) error {
+	if r.Conversations == 0 {
+		return nil
+	}
+
+	accounts := r.accounts()
+	fmt.Fprintf(progress, "creating %d accounts with %d messages\n", accounts.Users, accounts.Messages())
+	if err := accounts.Create(ctx, r.service); err != nil || r.own == nil || !r.Init {
+		return err
+	}
+	if !r.Search {
+		return nil
+	}
+	return r.own.waitForIndexes(ctx, accounts.Messages())
+}
+
+// measure records the resource usage at the end of a load.
+func (r *run) measure(ctx context.Context) {
+	r.servers.measure()
+	if r.own != nil {
+		r.own.measureLiveMemory(ctx)
+	}
+}
+
 // measuredRooms returns the load that sends messages in rooms, with the run's callbacks.
-func (r *run) measuredRooms() *bench.Rooms {
+func (r *run) measuredRooms(ctx context.Context) *bench.Rooms {
 	load := r.roomsLoad()
-	load.Progress, load.Began, load.Measured = r.progress, r.servers.begin, r.servers.measure
+	load.Progress = r.progress
+	load.Began = r.servers.begin
+	load.Measured = func() { r.measure(ctx) }
 	return load
 }
 
 func (r *run) rooms(ctx context.Context) (*bench.Result, error) {
-	load := r.measuredRooms()
+	load := r.measuredRooms(ctx)
 	load.Regions = r.regions
 	if r.meter != nil {
 		r.meter.attach(ctx, load)
@@ -223,7 +282,7 @@ func (r *run) rooms(ctx context.Context) (*bench.Result, error) {
 }
 
 func (r *run) web(ctx context.Context) (*bench.Result, error) {
-	load := &bench.Web{Rooms: *r.measuredRooms()}
+	load := &bench.Web{Rooms: *r.measuredRooms(ctx), HasAccounts: r.Conversations > 0, ReconnectEvery: r.ReconnectEvery}
 	load.Regions = r.regions
 	if r.meter != nil {
 		r.meter.attach(ctx, &load.Rooms)
@@ -232,7 +291,7 @@ func (r *run) web(ctx context.Context) (*bench.Result, error) {
 }
 
 func (r *run) overload(ctx context.Context) (*bench.Result, error) {
-	load := r.measuredRooms()
+	load := r.measuredRooms(ctx)
 	r.countRejections(load)
 	return load.Run(ctx, r.service)
 }
@@ -245,7 +304,7 @@ func (r *run) countRejections(load *bench.Rooms) {
 }
 
 func (r *run) resume(ctx context.Context) (*bench.Result, error) {
-	load := &bench.Resumes{Rooms: *r.measuredRooms(), ResumeRate: r.Resumes}
+	load := &bench.Resumes{Rooms: *r.measuredRooms(ctx), ResumeRate: r.Resumes}
 	return load.Run(ctx, r.service)
 }
 
@@ -270,6 +329,9 @@ func (r *run) storm(ctx context.Context) (*bench.Result, error) {
 	if err != nil {
 		return nil, err
 	}
+	if r.Conversations > 0 {
+		service = bench.NewBrowsers(r.service)
+	}
 	if r.Kill {
 		r.service.URLs = r.URLs[:1]
 	}
@@ -277,14 +339,14 @@ func (r *run) storm(ctx context.Context) (*bench.Result, error) {
 		Connections: r.Connections,
 		Rate:        r.Rate,
 		Progress:    r.progress,
-		Measured:    r.servers.measure,
+		Measured:    func() { r.measure(ctx) },
 		Cut: func() error {
 			r.servers.begin()
 			if !r.Kill {
 				return nil
 			}
 			r.service.URLs = r.URLs[1:]
-			return syscall.Kill(r.servers.pids[0], syscall.SIGKILL)
+			return syscall.Kill(r.servers.pids[len(r.servers.pids)-len(r.URLs)], syscall.SIGKILL) // after any voters
 		},
 	}
 	return load.Run(ctx, service)
