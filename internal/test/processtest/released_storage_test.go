@@ -116,8 +116,28 @@ func (n *storageNode) describe() string {
 	return text.String()
 }
 
+// awaitConversations waits until ada has a number of conversations, and can read each. A list can name a restored
+// conversation before her node accepts requests for it.
+func (n *storageNode) awaitConversations(count int) {
+	until(n.t, func() string {
+		list, err := n.ada.List(n.t.Context(), wire.List{})
+		require.NoError(n.t, err)
+		if len(list.Conversations) != count {
+			return fmt.Sprintf("ada has %d conversations: want %d", len(list.Conversations), count)
+		}
+
+		for _, c := range list.Conversations {
+			if _, err := n.ada.Members(n.t.Context(), wire.Members{Conv: c.ID, Limit: 1}); err != nil {
+				return err.Error()
+			}
+		}
+		return ""
+	})
+}
+
 // awaitTranscript waits until a recovery has restored everything.
 func (n *storageNode) awaitTranscript(want string) {
+	n.awaitConversations(strings.Count(want, ", read up to "))
 	until(n.t, func() string {
 		if got := n.describe(); got != want {
 			return fmt.Sprintf("want\n%s\ngot\n%s", want, got)
