@@ -5,7 +5,7 @@ package state
 // Voters with different binaries must apply an entry identically. So every effect on the state that is new since a
 // release has a constant below, and applies only to entries from that version on (txn.version). The constants of a
 // released version never change.
-const Version = 8
+const Version = 9
 
 // Versions 1 to 3 are released.
 const (
@@ -241,7 +241,7 @@ const (
 	versionSignOutsByName = 7
 )
 
-// Version 8.
+// Version 8 is released.
 const (
 	// versionKeptKeys is the first version that keeps an idempotency key until the last of its events is dropped.
 	versionKeptKeys = 8
