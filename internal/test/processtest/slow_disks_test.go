@@ -96,6 +96,16 @@ func (r diskRegion) checkOthersLead() string {
 	return ""
 }
 
+// checkStandbyHasCaughtUp returns "" if the standby knows its role, and has read all of the region's commit log.
+func (r diskRegion) checkStandbyHasCaughtUp() string {
+	s, err := adminAt(r.admin(standbyNode)).Status(r.t.Context())
+	require.NoError(r.t, err)
+	if lag := s.Links[0].LagRows; len(s.Failovers) == 0 || lag == nil || *lag > 0 {
+		return fmt.Sprintf("the standby protects %v, over the link %+v", s.Failovers, s.Links[0])
+	}
+	return ""
+}
+
 // awaitOutput waits until a command for a node prints a text, however its lines are wrapped.
 func (r diskRegion) awaitOutput(node int, command, text string) {
 	r.t.Helper()
@@ -169,6 +179,7 @@ func TestStandbyServesWhileTheOnlyDiskHangs(t *testing.T) {
 	r := startDiskRegion(t, 0)
 	c := r.gatherAt(0, standbyNode)
 	r.awaitOutput(0, "status", "3 of 3")
+	until(t, r.checkStandbyHasCaughtUp)
 	r.awaitGate(0)
 	r.whileFrozen(0, func() {
 		start := time.Now()
