@@ -81,7 +81,7 @@ const (
 	RemovalRequest_UNLINK    RemovalRequest_Step = 2 // stop waiting for the region, which is lost, and reconcile with the others
 	RemovalRequest_READ      RemovalRequest_Step = 3 // wait until the present rows of all other regions are replicated
 	RemovalRequest_HISTORY   RemovalRequest_Step = 4 // copy the history that depends on the region
-	RemovalRequest_FINISH    RemovalRequest_Step = 5 // record for SLO reports that the region may stop now
+	RemovalRequest_FINISH    RemovalRequest_Step = 5 // record that the region is removed, and may stop now
 )
 
 // Enum value maps for RemovalRequest_Step.
@@ -142,6 +142,7 @@ type AskRequest struct {
 	//	*AskRequest_Link
 	//	*AskRequest_Confirmation
 	//	*AskRequest_ReadPositions
+	//	*AskRequest_Roster
 	//	*AskRequest_Event
 	//	*AskRequest_Conversation
 	//	*AskRequest_Conversations
@@ -290,6 +291,15 @@ func (x *AskRequest) GetReadPositions() bool {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_ReadPositions); ok {
 			return x.ReadPositions
+		}
+	}
+	return false
+}
+
+func (x *AskRequest) GetRoster() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Roster); ok {
+			return x.Roster
 		}
 	}
 	return false
@@ -769,6 +779,10 @@ type AskRequest_ReadPositions struct {
 	ReadPositions bool `protobuf:"varint,3600,opt,name=read_positions,json=readPositions,proto3,oneof"`
 }
 
+type AskRequest_Roster struct {
+	Roster bool `protobuf:"varint,4300,opt,name=roster,proto3,oneof"`
+}
+
 type AskRequest_Event struct {
 	Event *EventQuery `protobuf:"bytes,6,opt,name=event,proto3,oneof"`
 }
@@ -972,6 +986,8 @@ func (*AskRequest_Link) isAskRequest_Of() {}
 func (*AskRequest_Confirmation) isAskRequest_Of() {}
 
 func (*AskRequest_ReadPositions) isAskRequest_Of() {}
+
+func (*AskRequest_Roster) isAskRequest_Of() {}
 
 func (*AskRequest_Event) isAskRequest_Of() {}
 
@@ -2739,6 +2755,7 @@ type AskReply struct {
 	Home                 string                        `protobuf:"bytes,3,opt,name=home,proto3" json:"home,omitempty"`
 	Link                 *logpb.LinkPosition           `protobuf:"bytes,4,opt,name=link,proto3" json:"link,omitempty"`
 	ReadPositions        []*logpb.Pos                  `protobuf:"bytes,3600,rep,name=read_positions,json=readPositions,proto3" json:"read_positions,omitempty"`
+	Roster               *logpb.Roster                 `protobuf:"bytes,4300,opt,name=roster,proto3" json:"roster,omitempty"`
 	Events               []*logpb.Event                `protobuf:"bytes,5,rep,name=events,proto3" json:"events,omitempty"`
 	More                 bool                          `protobuf:"varint,6,opt,name=more,proto3" json:"more,omitempty"`
 	Views                []*View                       `protobuf:"bytes,7,rep,name=views,proto3" json:"views,omitempty"`
@@ -2860,6 +2877,13 @@ func (x *AskReply) GetLink() *logpb.LinkPosition {
 func (x *AskReply) GetReadPositions() []*logpb.Pos {
 	if x != nil {
 		return x.ReadPositions
+	}
+	return nil
+}
+
+func (x *AskReply) GetRoster() *logpb.Roster {
+	if x != nil {
+		return x.Roster
 	}
 	return nil
 }
@@ -3863,7 +3887,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x16\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xb0\x16\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3872,7 +3896,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04home\x18\x04 \x01(\tH\x00R\x04home\x12\x14\n" +
 	"\x04link\x18\x05 \x01(\tH\x00R\x04link\x12%\n" +
 	"\fconfirmation\x18\xfd\x11 \x01(\tH\x00R\fconfirmation\x12(\n" +
-	"\x0eread_positions\x18\x90\x1c \x01(\bH\x00R\rreadPositions\x123\n" +
+	"\x0eread_positions\x18\x90\x1c \x01(\bH\x00R\rreadPositions\x12\x19\n" +
+	"\x06roster\x18\xcc! \x01(\bH\x00R\x06roster\x123\n" +
 	"\x05event\x18\x06 \x01(\v2\x1b.parley.query.v1.EventQueryH\x00R\x05event\x12$\n" +
 	"\fconversation\x18\a \x01(\fH\x00R\fconversation\x12K\n" +
 	"\rconversations\x18\b \x01(\v2#.parley.query.v1.ConversationsQueryH\x00R\rconversations\x129\n" +
@@ -4069,14 +4094,15 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd5\x14\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\x85\x15\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
 	"\tbootstrap\x18\x02 \x01(\v2\x18.parley.log.v1.BootstrapR\tbootstrap\x12\x12\n" +
 	"\x04home\x18\x03 \x01(\tR\x04home\x12/\n" +
 	"\x04link\x18\x04 \x01(\v2\x1b.parley.log.v1.LinkPositionR\x04link\x12:\n" +
-	"\x0eread_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\rreadPositions\x12,\n" +
+	"\x0eread_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\rreadPositions\x12.\n" +
+	"\x06roster\x18\xcc! \x01(\v2\x15.parley.log.v1.RosterR\x06roster\x12,\n" +
 	"\x06events\x18\x05 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12+\n" +
 	"\x05views\x18\a \x03(\v2\x15.parley.query.v1.ViewR\x05views\x121\n" +
@@ -4274,31 +4300,32 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.Failover)(nil),             // 50: parley.log.v1.Failover
 	(*logpb.Bootstrap)(nil),            // 51: parley.log.v1.Bootstrap
 	(*logpb.LinkPosition)(nil),         // 52: parley.log.v1.LinkPosition
-	(*logpb.Event)(nil),                // 53: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 54: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 55: parley.log.v1.Member
-	(*logpb.ReadMark)(nil),             // 56: parley.log.v1.ReadMark
-	(*logpb.ConversationSnapshot)(nil), // 57: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 58: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 59: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 60: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 61: parley.log.v1.RetentionReply
-	(*logpb.Changes)(nil),              // 62: parley.log.v1.Changes
-	(*logpb.Bot)(nil),                  // 63: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 64: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 65: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 66: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 67: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 68: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 69: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 70: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 71: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 72: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 73: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 74: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 75: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 76: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 77: parley.log.v1.RoomSettings
+	(*logpb.Roster)(nil),               // 53: parley.log.v1.Roster
+	(*logpb.Event)(nil),                // 54: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 55: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 56: parley.log.v1.Member
+	(*logpb.ReadMark)(nil),             // 57: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 58: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 59: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 60: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 61: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 62: parley.log.v1.RetentionReply
+	(*logpb.Changes)(nil),              // 63: parley.log.v1.Changes
+	(*logpb.Bot)(nil),                  // 64: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 65: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 66: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 67: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 68: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 69: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 70: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 71: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 72: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 73: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 74: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 75: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 76: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 77: parley.log.v1.KeysInUse
+	(*logpb.RoomSettings)(nil),         // 78: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	24,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -4353,61 +4380,62 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	51,  // 49: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
 	52,  // 50: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
 	49,  // 51: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	53,  // 52: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	33,  // 53: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	54,  // 54: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	55,  // 55: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	56,  // 56: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	57,  // 57: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	58,  // 58: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	49,  // 59: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	47,  // 60: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	37,  // 61: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	59,  // 62: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,   // 63: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	60,  // 64: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	44,  // 65: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	61,  // 66: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	32,  // 67: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	16,  // 68: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	62,  // 69: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
-	63,  // 70: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	64,  // 71: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	65,  // 72: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	66,  // 73: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	67,  // 74: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	68,  // 75: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	46,  // 76: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	69,  // 77: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	70,  // 78: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	71,  // 79: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	29,  // 80: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	72,  // 81: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	73,  // 82: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	74,  // 83: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	49,  // 84: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	48,  // 85: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	75,  // 86: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	76,  // 87: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	31,  // 88: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	30,  // 89: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	53,  // 90: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	53,  // 91: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	55,  // 92: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	49,  // 93: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	49,  // 94: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	53,  // 95: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	53,  // 96: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	53,  // 97: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	49,  // 98: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	34,  // 99: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	77,  // 100: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	48,  // 101: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	102, // [102:102] is the sub-list for method output_type
-	102, // [102:102] is the sub-list for method input_type
-	102, // [102:102] is the sub-list for extension type_name
-	102, // [102:102] is the sub-list for extension extendee
-	0,   // [0:102] is the sub-list for field type_name
+	53,  // 52: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
+	54,  // 53: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	33,  // 54: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	55,  // 55: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	56,  // 56: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	57,  // 57: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	58,  // 58: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	59,  // 59: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	49,  // 60: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	47,  // 61: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	37,  // 62: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	60,  // 63: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,   // 64: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	61,  // 65: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	44,  // 66: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	62,  // 67: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	32,  // 68: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	16,  // 69: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	63,  // 70: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	64,  // 71: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	65,  // 72: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	66,  // 73: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	67,  // 74: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	68,  // 75: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	69,  // 76: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	46,  // 77: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	70,  // 78: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	71,  // 79: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	72,  // 80: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	29,  // 81: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	73,  // 82: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	74,  // 83: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	75,  // 84: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	49,  // 85: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	48,  // 86: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	76,  // 87: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	77,  // 88: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	31,  // 89: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	30,  // 90: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	54,  // 91: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	54,  // 92: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	56,  // 93: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	49,  // 94: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	49,  // 95: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	54,  // 96: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	54,  // 97: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	54,  // 98: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	49,  // 99: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	34,  // 100: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	78,  // 101: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	48,  // 102: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	103, // [103:103] is the sub-list for method output_type
+	103, // [103:103] is the sub-list for method input_type
+	103, // [103:103] is the sub-list for extension type_name
+	103, // [103:103] is the sub-list for extension extendee
+	0,   // [0:103] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4422,6 +4450,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Link)(nil),
 		(*AskRequest_Confirmation)(nil),
 		(*AskRequest_ReadPositions)(nil),
+		(*AskRequest_Roster)(nil),
 		(*AskRequest_Event)(nil),
 		(*AskRequest_Conversation)(nil),
 		(*AskRequest_Conversations)(nil),

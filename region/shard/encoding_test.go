@@ -41,6 +41,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.ExportPosition, "kafka"),
 		call(shard.Shard.LinkPosition, "bb"),
 		call(shard.Shard.ReadPositions),
+		call(shard.Shard.Roster),
 		call(shard.Shard.Confirmation, "bb"),
 
 		call(shard.Shard.Home, "ann"),

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62, 0}
 }
 
 type Event struct {
@@ -2283,6 +2283,7 @@ type Command struct {
 	NewUsersHome        string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                    // from version 3 on: as in Meta; this region itself ends that
 	TakeOverUser        *UserHome              `protobuf:"bytes,721,opt,name=take_over_user,json=takeOverUser,proto3" json:"take_over_user,omitempty"`                    // from version 3 on: a user whose home region was removed gets this one
 	RemoveRegion        *RemovedRegion         `protobuf:"bytes,950,opt,name=remove_region,json=removeRegion,proto3" json:"remove_region,omitempty"`                      // from version 4 on
+	RecordRegion        *RegionRecord          `protobuf:"bytes,4300,opt,name=record_region,json=recordRegion,proto3" json:"record_region,omitempty"`                     // without generation; from version 9 on
 	MoveInvitation      *InvitationMove        `protobuf:"bytes,951,opt,name=move_invitation,json=moveInvitation,proto3" json:"move_invitation,omitempty"`                // from version 4 on
 	MailQuota           *MailQuota             `protobuf:"bytes,650,opt,name=mail_quota,json=mailQuota,proto3" json:"mail_quota,omitempty"`                               // from version 3 on
 	EraseReportedTexts  string                 `protobuf:"bytes,2602,opt,name=erase_reported_texts,json=eraseReportedTexts,proto3" json:"erase_reported_texts,omitempty"` // from version 5 on: a user
@@ -2778,6 +2779,13 @@ func (x *Command) GetTakeOverUser() *UserHome {
 func (x *Command) GetRemoveRegion() *RemovedRegion {
 	if x != nil {
 		return x.RemoveRegion
+	}
+	return nil
+}
+
+func (x *Command) GetRecordRegion() *RegionRecord {
+	if x != nil {
+		return x.RecordRegion
 	}
 	return nil
 }
@@ -3640,6 +3648,152 @@ func (x *RemovedRegion) GetForget() bool {
 	return false
 }
 
+// RegionRecord says whether a region is part of the deployment. It exists from version 9 on.
+type RegionRecord struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	Generation    uint32                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // how often the name has been used again after a removal
+	IsRemoved     bool                   `protobuf:"varint,3,opt,name=is_removed,json=isRemoved,proto3" json:"is_removed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RegionRecord) Reset() {
+	*x = RegionRecord{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RegionRecord) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RegionRecord) ProtoMessage() {}
+
+func (x *RegionRecord) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RegionRecord.ProtoReflect.Descriptor instead.
+func (*RegionRecord) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+}
+
+func (x *RegionRecord) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *RegionRecord) GetGeneration() uint32 {
+	if x != nil {
+		return x.Generation
+	}
+	return 0
+}
+
+func (x *RegionRecord) GetIsRemoved() bool {
+	if x != nil {
+		return x.IsRemoved
+	}
+	return false
+}
+
+// Roster is what the first shard knows about the existence of regions. It is the answer to a query.
+type Roster struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Records       []*RegionRecord        `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
+	Known         []string               `protobuf:"bytes,2,rep,name=known,proto3" json:"known,omitempty"`                                     // the regions whose log has ever been read, or that have ever read this log
+	Reading       []string               `protobuf:"bytes,3,rep,name=reading,proto3" json:"reading,omitempty"`                                 // the regions that are reading this log now
+	Lost          []*RemovedRegion       `protobuf:"bytes,4,rep,name=lost,proto3" json:"lost,omitempty"`                                       // Meta.removed_regions
+	NewUsersHome  string                 `protobuf:"bytes,5,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"` // as in Meta
+	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                // of the entries that the shard writes
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Roster) Reset() {
+	*x = Roster{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Roster) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Roster) ProtoMessage() {}
+
+func (x *Roster) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Roster.ProtoReflect.Descriptor instead.
+func (*Roster) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+}
+
+func (x *Roster) GetRecords() []*RegionRecord {
+	if x != nil {
+		return x.Records
+	}
+	return nil
+}
+
+func (x *Roster) GetKnown() []string {
+	if x != nil {
+		return x.Known
+	}
+	return nil
+}
+
+func (x *Roster) GetReading() []string {
+	if x != nil {
+		return x.Reading
+	}
+	return nil
+}
+
+func (x *Roster) GetLost() []*RemovedRegion {
+	if x != nil {
+		return x.Lost
+	}
+	return nil
+}
+
+func (x *Roster) GetNewUsersHome() string {
+	if x != nil {
+		return x.NewUsersHome
+	}
+	return ""
+}
+
+func (x *Roster) GetVersion() uint32 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
 // ReaderPosition is the last row of this log that another region has written to its own.
 type ReaderPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3653,7 +3807,7 @@ type ReaderPosition struct {
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3665,7 +3819,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[31]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3678,7 +3832,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{31}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -3721,7 +3875,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3733,7 +3887,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[32]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3746,7 +3900,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{32}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -3783,7 +3937,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3795,7 +3949,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3808,7 +3962,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -3853,7 +4007,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3865,7 +4019,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3878,7 +4032,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -3928,7 +4082,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3940,7 +4094,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3953,7 +4107,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -3989,7 +4143,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4001,7 +4155,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4014,7 +4168,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -4056,7 +4210,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4068,7 +4222,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4081,7 +4235,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -4172,7 +4326,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4184,7 +4338,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4197,7 +4351,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Import) GetConv() []byte {
@@ -4278,7 +4432,7 @@ type ImportedMessage struct {
 
 func (x *ImportedMessage) Reset() {
 	*x = ImportedMessage{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4290,7 +4444,7 @@ func (x *ImportedMessage) String() string {
 func (*ImportedMessage) ProtoMessage() {}
 
 func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4303,7 +4457,7 @@ func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMessage.ProtoReflect.Descriptor instead.
 func (*ImportedMessage) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *ImportedMessage) GetMessage() *Event {
@@ -4360,7 +4514,7 @@ type ImportEnd struct {
 
 func (x *ImportEnd) Reset() {
 	*x = ImportEnd{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4372,7 +4526,7 @@ func (x *ImportEnd) String() string {
 func (*ImportEnd) ProtoMessage() {}
 
 func (x *ImportEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4385,7 +4539,7 @@ func (x *ImportEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportEnd.ProtoReflect.Descriptor instead.
 func (*ImportEnd) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ImportEnd) GetTopic() string {
@@ -4424,7 +4578,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4436,7 +4590,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4449,7 +4603,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *UserHome) GetUser() string {
@@ -4517,13 +4671,14 @@ type Envelope struct {
 	Notices       *Notices               `protobuf:"bytes,750,opt,name=notices,proto3" json:"notices,omitempty"`
 	Exemption     *HomeExemption         `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`
 	Duplicate     *Duplicate             `protobuf:"bytes,4000,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
+	Region        *RegionRecord          `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4535,7 +4690,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4548,7 +4703,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *Envelope) GetUser() string {
@@ -4663,6 +4818,13 @@ func (x *Envelope) GetDuplicate() *Duplicate {
 	return nil
 }
 
+func (x *Envelope) GetRegion() *RegionRecord {
+	if x != nil {
+		return x.Region
+	}
+	return nil
+}
+
 // Duplicate says that two events have the same sender and idempotency key. It exists from version 8 on.
 type Duplicate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4675,7 +4837,7 @@ type Duplicate struct {
 
 func (x *Duplicate) Reset() {
 	*x = Duplicate{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4687,7 +4849,7 @@ func (x *Duplicate) String() string {
 func (*Duplicate) ProtoMessage() {}
 
 func (x *Duplicate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4700,7 +4862,7 @@ func (x *Duplicate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Duplicate.ProtoReflect.Descriptor instead.
 func (*Duplicate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *Duplicate) GetConv() []byte {
@@ -4748,7 +4910,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4760,7 +4922,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4773,7 +4935,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Profile) GetUser() string {
@@ -4885,7 +5047,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4897,7 +5059,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4910,7 +5072,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *UserStatus) GetText() string {
@@ -4940,7 +5102,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4952,7 +5114,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4965,7 +5127,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -5023,7 +5185,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5035,7 +5197,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5048,7 +5210,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -5183,7 +5345,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5195,7 +5357,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5208,7 +5370,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5249,7 +5411,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5261,7 +5423,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5274,7 +5436,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5303,7 +5465,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5315,7 +5477,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5328,7 +5490,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5364,7 +5526,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5376,7 +5538,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5389,7 +5551,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5428,7 +5590,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5440,7 +5602,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5453,7 +5615,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5510,7 +5672,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5522,7 +5684,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5535,7 +5697,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5584,7 +5746,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5596,7 +5758,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5609,7 +5771,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -5748,7 +5910,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5760,7 +5922,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5773,7 +5935,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Notice) GetUser() string {
@@ -5880,7 +6042,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5892,7 +6054,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5905,7 +6067,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -5956,7 +6118,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5968,7 +6130,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5981,7 +6143,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -6074,7 +6236,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6086,7 +6248,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6099,7 +6261,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -6142,7 +6304,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6154,7 +6316,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6167,7 +6329,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -6204,7 +6366,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6216,7 +6378,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6229,7 +6391,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6279,7 +6441,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6291,7 +6453,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6304,7 +6466,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6390,7 +6552,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6402,7 +6564,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6415,7 +6577,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6462,7 +6624,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6474,7 +6636,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6487,7 +6649,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6557,7 +6719,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6569,7 +6731,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6582,7 +6744,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -6637,7 +6799,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6649,7 +6811,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6662,7 +6824,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Conversation) GetKind() string {
@@ -6886,7 +7048,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6898,7 +7060,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6911,7 +7073,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -6941,7 +7103,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6953,7 +7115,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6966,7 +7128,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -7010,7 +7172,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7022,7 +7184,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7035,7 +7197,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *Replica) GetRegion() string {
@@ -7082,7 +7244,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7094,7 +7256,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7107,7 +7269,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -7195,7 +7357,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7207,7 +7369,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7220,7 +7382,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7436,7 +7598,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7448,7 +7610,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7461,7 +7623,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -7545,7 +7707,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7557,7 +7719,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7570,7 +7732,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Row) GetConv() []byte {
@@ -7706,7 +7868,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7718,7 +7880,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7731,7 +7893,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -8035,7 +8197,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\fsign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\n" +
 	"signUpRule\x12\x17\n" +
 	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x124\n" +
-	"\brollback\x18\xe5\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\"\xb5\"\n" +
+	"\brollback\x18\xe5\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\"\xf8\"\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -8124,7 +8286,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\anotices\x18\x89\x04 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12>\n" +
 	"\x0etake_over_user\x18\xd1\x05 \x01(\v2\x17.parley.log.v1.UserHomeR\ftakeOverUser\x12B\n" +
-	"\rremove_region\x18\xb6\a \x01(\v2\x1c.parley.log.v1.RemovedRegionR\fremoveRegion\x12G\n" +
+	"\rremove_region\x18\xb6\a \x01(\v2\x1c.parley.log.v1.RemovedRegionR\fremoveRegion\x12A\n" +
+	"\rrecord_region\x18\xcc! \x01(\v2\x1b.parley.log.v1.RegionRecordR\frecordRegion\x12G\n" +
 	"\x0fmove_invitation\x18\xb7\a \x01(\v2\x1d.parley.log.v1.InvitationMoveR\x0emoveInvitation\x128\n" +
 	"\n" +
 	"mail_quota\x18\x8a\x05 \x01(\v2\x18.parley.log.v1.MailQuotaR\tmailQuota\x121\n" +
@@ -8205,7 +8368,21 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"reconciled\x18\x02 \x01(\bR\n" +
 	"reconciled\x12\x16\n" +
-	"\x06forget\x18\x03 \x01(\bR\x06forget\"\x81\x01\n" +
+	"\x06forget\x18\x03 \x01(\bR\x06forget\"e\n" +
+	"\fRegionRecord\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x02 \x01(\rR\n" +
+	"generation\x12\x1d\n" +
+	"\n" +
+	"is_removed\x18\x03 \x01(\bR\tisRemoved\"\xe1\x01\n" +
+	"\x06Roster\x125\n" +
+	"\arecords\x18\x01 \x03(\v2\x1b.parley.log.v1.RegionRecordR\arecords\x12\x14\n" +
+	"\x05known\x18\x02 \x03(\tR\x05known\x12\x18\n" +
+	"\areading\x18\x03 \x03(\tR\areading\x120\n" +
+	"\x04lost\x18\x04 \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x04lost\x12$\n" +
+	"\x0enew_users_home\x18\x05 \x01(\tR\fnewUsersHome\x12\x18\n" +
+	"\aversion\x18\x06 \x01(\rR\aversion\"\x81\x01\n" +
 	"\x0eReaderPosition\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1f\n" +
@@ -8270,7 +8447,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
-	"\adefault\x18\x03 \x01(\bR\adefault\"\x9d\x02\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\xa5\x02\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -8280,7 +8457,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\bR\bexisting\x12+\n" +
 	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trailJ\x04\bZ\x10[J\x06\b\xfc\x02\x10\xfd\x02J\x06\b\x88\x04\x10\x89\x04J\x06\b\xb0\x04\x10\xb1\x04J\x06\b\xee\x05\x10\xef\x05J\x06\b\xb4\x06\x10\xb5\x06J\x06\b\xe6\x06\x10\xe7\x06J\x06\b\x94\n" +
 	"\x10\x95\n" +
-	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1f\"\xc0\x06\n" +
+	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1fJ\x06\b\xcc!\x10\xcd!\"\xf6\x06\n" +
 	"\bEnvelope\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x129\n" +
@@ -8301,7 +8478,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aaccount\x18\xb4\x06 \x01(\v2\x16.parley.log.v1.AccountR\aaccount\x121\n" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12;\n" +
 	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemption\x127\n" +
-	"\tduplicate\x18\xa0\x1f \x01(\v2\x18.parley.log.v1.DuplicateR\tduplicateJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
+	"\tduplicate\x18\xa0\x1f \x01(\v2\x18.parley.log.v1.DuplicateR\tduplicate\x124\n" +
+	"\x06region\x18\xcc! \x01(\v2\x1b.parley.log.v1.RegionRecordR\x06regionJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
 	"\x10\xf9\n" +
 	"J\x06\b\xd8\x1d\x10\xd9\x1d\"w\n" +
 	"\tDuplicate\x12\x12\n" +
@@ -8649,7 +8827,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 74)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 76)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -8684,308 +8862,314 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Moving)(nil),               // 30: parley.log.v1.Moving
 	(*Failover)(nil),             // 31: parley.log.v1.Failover
 	(*RemovedRegion)(nil),        // 32: parley.log.v1.RemovedRegion
-	(*ReaderPosition)(nil),       // 33: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 34: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 35: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 36: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 37: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 38: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 39: parley.log.v1.ConversationChange
-	(*Import)(nil),               // 40: parley.log.v1.Import
-	(*ImportedMessage)(nil),      // 41: parley.log.v1.ImportedMessage
-	(*ImportEnd)(nil),            // 42: parley.log.v1.ImportEnd
-	(*UserHome)(nil),             // 43: parley.log.v1.UserHome
-	(*Envelope)(nil),             // 44: parley.log.v1.Envelope
-	(*Duplicate)(nil),            // 45: parley.log.v1.Duplicate
-	(*Profile)(nil),              // 46: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 47: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 48: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 49: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 50: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 51: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 52: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 53: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 54: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 55: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 56: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 57: parley.log.v1.Notice
-	(*Notices)(nil),              // 58: parley.log.v1.Notices
-	(*Invitation)(nil),           // 59: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 60: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 61: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 62: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 63: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 64: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 65: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 66: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 67: parley.log.v1.Conversation
-	(*Thread)(nil),               // 68: parley.log.v1.Thread
-	(*EventRef)(nil),             // 69: parley.log.v1.EventRef
-	(*Replica)(nil),              // 70: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 71: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 72: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 73: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 74: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 75: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 76: parley.log.v1.Pos
-	(*Place)(nil),                // 77: parley.log.v1.Place
-	(*Ban)(nil),                  // 78: parley.log.v1.Ban
-	(*Decision)(nil),             // 79: parley.log.v1.Decision
-	(*Horizon)(nil),              // 80: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 81: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 82: parley.log.v1.Zone
-	(*Imported)(nil),             // 83: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 84: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 85: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 86: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 87: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 88: parley.log.v1.Report
-	(*AddRecords)(nil),           // 89: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 90: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 91: parley.log.v1.Retention
-	(*Measurements)(nil),         // 92: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 93: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 94: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 95: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 96: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 97: parley.log.v1.Binding
-	(*Reservation)(nil),          // 98: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 99: parley.log.v1.LoginChange
-	(*Login)(nil),                // 100: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 101: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 102: parley.log.v1.Newcomers
-	(*Account)(nil),              // 103: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 104: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 105: parley.log.v1.Placement
-	(*Warrant)(nil),              // 106: parley.log.v1.Warrant
-	(*Trail)(nil),                // 107: parley.log.v1.Trail
-	(*Generation)(nil),           // 108: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 109: parley.log.v1.DeliveryTrace
+	(*RegionRecord)(nil),         // 33: parley.log.v1.RegionRecord
+	(*Roster)(nil),               // 34: parley.log.v1.Roster
+	(*ReaderPosition)(nil),       // 35: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 36: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 37: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 38: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 39: parley.log.v1.DropReplica
+	(*TrimContent)(nil),          // 40: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 41: parley.log.v1.ConversationChange
+	(*Import)(nil),               // 42: parley.log.v1.Import
+	(*ImportedMessage)(nil),      // 43: parley.log.v1.ImportedMessage
+	(*ImportEnd)(nil),            // 44: parley.log.v1.ImportEnd
+	(*UserHome)(nil),             // 45: parley.log.v1.UserHome
+	(*Envelope)(nil),             // 46: parley.log.v1.Envelope
+	(*Duplicate)(nil),            // 47: parley.log.v1.Duplicate
+	(*Profile)(nil),              // 48: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 49: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 50: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 51: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 52: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 53: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 54: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 55: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 56: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 57: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 58: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 59: parley.log.v1.Notice
+	(*Notices)(nil),              // 60: parley.log.v1.Notices
+	(*Invitation)(nil),           // 61: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 62: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 63: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 64: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 65: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 66: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 67: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 68: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 69: parley.log.v1.Conversation
+	(*Thread)(nil),               // 70: parley.log.v1.Thread
+	(*EventRef)(nil),             // 71: parley.log.v1.EventRef
+	(*Replica)(nil),              // 72: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 73: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 74: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 75: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 76: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 77: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 78: parley.log.v1.Pos
+	(*Place)(nil),                // 79: parley.log.v1.Place
+	(*Ban)(nil),                  // 80: parley.log.v1.Ban
+	(*Decision)(nil),             // 81: parley.log.v1.Decision
+	(*Horizon)(nil),              // 82: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 83: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 84: parley.log.v1.Zone
+	(*Imported)(nil),             // 85: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 86: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 87: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 88: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 89: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 90: parley.log.v1.Report
+	(*AddRecords)(nil),           // 91: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 92: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 93: parley.log.v1.Retention
+	(*Measurements)(nil),         // 94: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 95: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 96: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 97: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 98: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 99: parley.log.v1.Binding
+	(*Reservation)(nil),          // 100: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 101: parley.log.v1.LoginChange
+	(*Login)(nil),                // 102: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 103: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 104: parley.log.v1.Newcomers
+	(*Account)(nil),              // 105: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 106: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 107: parley.log.v1.Placement
+	(*Warrant)(nil),              // 108: parley.log.v1.Warrant
+	(*Trail)(nil),                // 109: parley.log.v1.Trail
+	(*Generation)(nil),           // 110: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 111: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	76,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	78,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	76,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	78,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
 	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
 	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	77,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	79,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	76,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	78,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	78,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	79,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	80,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	80,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	81,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	82,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	81,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	83,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	76,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	77,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	76,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	83,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	84,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	85,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	78,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	79,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	78,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	76,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
-	76,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	76,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	76,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	76,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	76,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	76,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	78,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	78,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	78,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	78,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	78,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	78,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	78,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	76,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	76,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	76,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	84,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	78,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	78,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	78,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	86,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	22,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	63,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	65,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	32,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	85,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	86,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	87,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	88,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	2,   // 44: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	39,  // 45: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	39,  // 46: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	40,  // 47: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	87,  // 48: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
-	39,  // 49: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	39,  // 50: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	43,  // 51: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	41,  // 45: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	41,  // 46: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	42,  // 47: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	89,  // 48: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	41,  // 49: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	41,  // 50: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	45,  // 51: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
 	13,  // 52: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	38,  // 53: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	43,  // 54: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	36,  // 55: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	37,  // 56: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	35,  // 57: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	88,  // 58: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	89,  // 59: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	90,  // 60: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	88,  // 61: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	39,  // 62: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	91,  // 63: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	92,  // 64: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	93,  // 65: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	94,  // 66: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	95,  // 67: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	96,  // 68: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	40,  // 53: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	45,  // 54: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	38,  // 55: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	39,  // 56: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	37,  // 57: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	90,  // 58: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	91,  // 59: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	92,  // 60: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	90,  // 61: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	41,  // 62: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	93,  // 63: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	94,  // 64: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	95,  // 65: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	96,  // 66: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	97,  // 67: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	98,  // 68: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	23,  // 69: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	97,  // 70: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	97,  // 71: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	98,  // 72: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	98,  // 73: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	99,  // 74: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	100, // 75: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	99,  // 70: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	99,  // 71: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	100, // 72: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	100, // 73: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	101, // 74: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	102, // 75: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	13,  // 76: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	15,  // 77: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	39,  // 78: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	39,  // 79: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	39,  // 80: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	101, // 81: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	61,  // 82: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	102, // 83: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	41,  // 78: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	41,  // 79: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	41,  // 80: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	103, // 81: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	63,  // 82: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	104, // 83: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	28,  // 84: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	33,  // 85: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	35,  // 85: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	29,  // 86: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	30,  // 87: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	31,  // 88: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	103, // 89: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	105, // 89: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	25,  // 90: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	25,  // 91: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
-	34,  // 92: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	46,  // 93: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	48,  // 94: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	62,  // 95: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	56,  // 96: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	58,  // 97: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	43,  // 98: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	36,  // 92: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	48,  // 93: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	50,  // 94: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	64,  // 95: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	58,  // 96: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	60,  // 97: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	45,  // 98: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	32,  // 99: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
-	60,  // 100: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	53,  // 101: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	61,  // 102: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	85,  // 103: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	104, // 104: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	105, // 105: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
-	24,  // 106: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	76,  // 107: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	106, // 108: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	43,  // 109: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	43,  // 110: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	76,  // 111: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 112: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	76,  // 113: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 114: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	76,  // 115: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 116: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	76,  // 117: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	82,  // 118: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 119: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 120: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	41,  // 121: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	42,  // 122: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 123: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 124: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	107, // 125: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	23,  // 126: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	46,  // 127: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	97,  // 128: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	100, // 129: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	49,  // 130: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	25,  // 131: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	93,  // 132: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	91,  // 133: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	88,  // 134: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	90,  // 135: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	103, // 136: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	58,  // 137: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	96,  // 138: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	45,  // 139: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	76,  // 140: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	76,  // 141: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	84,  // 142: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	47,  // 143: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	46,  // 144: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	47,  // 145: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	54,  // 146: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	55,  // 147: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	52,  // 148: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	84,  // 149: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	108, // 150: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	50,  // 151: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	51,  // 152: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	51,  // 153: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	84,  // 154: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	76,  // 155: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	54,  // 156: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	55,  // 157: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	52,  // 158: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	76,  // 159: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	76,  // 160: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	76,  // 161: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	76,  // 162: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	57,  // 163: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	57,  // 164: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	57,  // 165: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	57,  // 166: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	106, // 167: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	59,  // 168: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 169: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	59,  // 170: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 171: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 172: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	65,  // 173: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	64,  // 174: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 175: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	76,  // 176: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 177: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 178: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	66,  // 179: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 180: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	109, // 181: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	44,  // 182: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	76,  // 183: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	76,  // 184: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	76,  // 185: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	70,  // 186: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	69,  // 187: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 188: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	76,  // 189: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	76,  // 190: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 191: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	81,  // 192: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 193: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	83,  // 194: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	80,  // 195: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	76,  // 196: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 197: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	27,  // 198: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	76,  // 199: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	76,  // 200: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	32,  // 201: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	85,  // 202: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	86,  // 203: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	73,  // 204: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	87,  // 205: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	73,  // 206: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	75,  // 207: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 208: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 209: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	109, // 210: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	44,  // 211: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 212: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	76,  // 213: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 214: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 215: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	81,  // 216: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	82,  // 217: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	218, // [218:218] is the sub-list for method output_type
-	218, // [218:218] is the sub-list for method input_type
-	218, // [218:218] is the sub-list for extension type_name
-	218, // [218:218] is the sub-list for extension extendee
-	0,   // [0:218] is the sub-list for field type_name
+	33,  // 100: parley.log.v1.Command.record_region:type_name -> parley.log.v1.RegionRecord
+	62,  // 101: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	55,  // 102: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	63,  // 103: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	87,  // 104: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	106, // 105: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	107, // 106: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	24,  // 107: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	78,  // 108: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	108, // 109: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	45,  // 110: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	45,  // 111: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	33,  // 112: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
+	32,  // 113: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
+	78,  // 114: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 115: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	78,  // 116: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 117: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	78,  // 118: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 119: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	78,  // 120: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	84,  // 121: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 122: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 123: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	43,  // 124: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	44,  // 125: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 126: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 127: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	109, // 128: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	23,  // 129: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	48,  // 130: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	99,  // 131: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	102, // 132: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	51,  // 133: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	25,  // 134: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	95,  // 135: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	93,  // 136: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	90,  // 137: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	92,  // 138: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	105, // 139: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	60,  // 140: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	98,  // 141: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	47,  // 142: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	33,  // 143: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
+	78,  // 144: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	78,  // 145: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	86,  // 146: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	49,  // 147: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	48,  // 148: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	49,  // 149: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	56,  // 150: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	57,  // 151: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	54,  // 152: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	86,  // 153: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	110, // 154: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	52,  // 155: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	53,  // 156: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	53,  // 157: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	86,  // 158: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	78,  // 159: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	56,  // 160: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	57,  // 161: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	54,  // 162: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	78,  // 163: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	78,  // 164: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	78,  // 165: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	78,  // 166: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	59,  // 167: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	59,  // 168: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	59,  // 169: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	59,  // 170: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	108, // 171: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	61,  // 172: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 173: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	61,  // 174: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 175: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 176: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	67,  // 177: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	66,  // 178: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 179: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	78,  // 180: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 181: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 182: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	68,  // 183: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 184: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	111, // 185: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	46,  // 186: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	78,  // 187: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	78,  // 188: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	78,  // 189: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	72,  // 190: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	71,  // 191: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 192: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	78,  // 193: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	78,  // 194: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 195: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	83,  // 196: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	84,  // 197: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	85,  // 198: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	82,  // 199: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	78,  // 200: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 201: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	27,  // 202: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	78,  // 203: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	78,  // 204: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	32,  // 205: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	87,  // 206: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	88,  // 207: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	75,  // 208: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	89,  // 209: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	75,  // 210: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	77,  // 211: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 212: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 213: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	111, // 214: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	46,  // 215: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 216: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	78,  // 217: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 218: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 219: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	83,  // 220: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	84,  // 221: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	222, // [222:222] is the sub-list for method output_type
+	222, // [222:222] is the sub-list for method input_type
+	222, // [222:222] is the sub-list for extension type_name
+	222, // [222:222] is the sub-list for extension extendee
+	0,   // [0:222] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -9012,15 +9196,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[46].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[54].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[48].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[56].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   74,
+			NumMessages:   76,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -73,6 +73,7 @@ var commands = []command{
 	list(versionMailRefunds, (*logpb.Command).GetRefundMail, (*txn).refundMail),
 	field(versionJoins, (*logpb.Command).GetJoins, (*txn).joinTogether),
 	field(VersionRemoval, (*logpb.Command).GetRemoveRegion, (*txn).removeRegion),
+	field(VersionRoster, (*logpb.Command).GetRecordRegion, (*txn).recordRegion),
 	field(VersionRemoval, (*logpb.Command).GetMoveInvitation, (*txn).moveInvitation),
 	field(VersionBindings, (*logpb.Command).GetClaimAccount, (*txn).claimAccount),
 	field(VersionBindings, (*logpb.Command).GetSetBinding, (*txn).setBinding),

@@ -174,6 +174,16 @@ func init() {
 		zone:    &zoneRule{conv: typed((*logpb.Duplicate).GetConv)},
 		content: keptInRow,
 		restore: notRestored("a region that restores both events finds them again, and other regions have the rest"),
+	}, {
+		since:   VersionRoster,
+		carrier: carriedIn("_regions", func(e *logpb.Envelope) **logpb.RegionRecord { return &e.Region }),
+		key:     keyedBy(tableRegion, regionKey),
+		merge:   mergedBy(checkRegionRecord, (*txn).mergeRegion),
+		regions: allRegions,
+		nodes:   noNodes,
+		zone:    neverPinned,
+		content: keptInRow,
+		restore: restoreRule{step: restorePolicies},
 	}}
 }
 

@@ -61,6 +61,7 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			&logpb.AuditEntry{Time: 1, Id: "id", IsFinished: a == 1},
 			report(sharedRoom, nil),
 			&logpb.HomeExemption{User: "settled", IsExempt: b == 2, Ts: a},
+			&logpb.RegionRecord{Region: "dd", Generation: uint32(a), IsRemoved: b == 2},
 		},
 		"aa bb": {
 			&logpb.SignedSet{Conv: sharedRoom[:], Records: signed},

@@ -122,6 +122,7 @@ const (
 
 	tableMoving   = 'b' // user -> Moving: moves that have not ended
 	tableFailover = 'F' // region -> Failover: the regions for which this region is the standby
+	tableRegion   = 'Y' // region -> RegionRecord
 
 	tableTenure = '&' // tenure -> number of the last row before it and, from version 7 on, time of the last event
 	tableAge    = 'A' // time -> number of the last row at that time

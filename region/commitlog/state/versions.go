@@ -283,3 +283,9 @@ const (
 	// post: see event_read_only.go.
 	versionReadOnlySenders = 8
 )
+
+// Version 9.
+const (
+	// VersionRoster is the first version that records which regions exist, and which were removed: see admin_roster.go.
+	VersionRoster = 9
+)

@@ -1,0 +1,36 @@
+package shard
+
+import (
+	"context"
+	"errors"
+
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/querypb"
+)
+
+// Roster returns what the shard knows about the existence of regions. Only the first shard has their records.
+func (s Shard) Roster(ctx context.Context) (*logpb.Roster, error) {
+	roster, err := rosterQuery.ask(ctx, s, noArgs{})
+	if !errors.Is(err, ErrUnsupported) {
+		return roster, err
+	}
+
+	b, err := s.Bootstrap(ctx) // a leader that predates the query has no records
+	return &logpb.Roster{Lost: b.GetRemovedRegions(), Version: b.GetInUse()}, err
+}
+
+var rosterQuery = register(query[noArgs, *logpb.Roster]{
+	encodeRequest: func(noArgs) *request { return &request{Of: &querypb.AskRequest_Roster{Roster: true}} },
+	decodeRequest: decodeNoArgs,
+	read: func(l leader, _ noArgs) (*logpb.Roster, error) {
+		roster, err := l.Roster()
+		if err != nil {
+			return nil, err
+		}
+		roster.Reading = l.ReadingRegions()
+		roster.Version = l.Version()
+		return roster, nil
+	},
+	encodeReply: func(roster *logpb.Roster) *reply { return &reply{Roster: roster} },
+	decodeReply: field((*reply).GetRoster),
+})
