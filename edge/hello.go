@@ -203,6 +203,10 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		return nil
 	case s.cfg.Links == nil || !s.cfg.Links.HasLink(h.home):
 		s.log.Warn("no link to a user's home region", "user", h.identity.User, "home", h.home)
+		if _, mayExist := s.region.Peers.Absentee(h.home); mayExist {
+			message := "your home region, " + h.home + ", is unreachable from " + s.region.Name()
+			return &helloRefusal{reason: s.homeUnavailable(h.hello.ID, message)}
+		}
 		if h.identity.Home == "" {
 			return refuseToken(h,
 				"your home region, "+h.home+", no longer exists: ask an operator to move your account",

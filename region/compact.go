@@ -83,7 +83,7 @@ func (c *Compactor) compact(ctx context.Context, sh shard.Shard, stored uint64) 
 		Oldest:  uint64(maxRowAge / time.Millisecond),
 		Bytes:   maxRowBytes,
 		Upto:    stored,
-		Regions: c.peers.Names(),
+		Regions: c.peers.All(),
 	}
 	if targets := c.exports.Load(); targets != nil {
 		x.Exports = *targets

@@ -34,7 +34,6 @@ const (
 
 // OtherRegions connects to the other regions.
 type OtherRegions interface {
-	Regions() []string
 	Conn(region string) (grpc.ClientConnInterface, error)
 }
 
@@ -110,7 +109,7 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	}
 
 	result := Result{Places: []Place{}}
-	answered, ids := x.ask(ctx, &result, append(s.Others.Regions(), s.Region.Name()),
+	answered, ids := x.ask(ctx, &result, append(s.Region.Peers.All(), s.Region.Name()),
 		func(ctx context.Context) (*inventorypb.Found, error) { return x.Find(ctx, q) },
 		func(ctx context.Context, c inventorypb.InventoryClient) (*inventorypb.Found, error) {
 			return c.Find(ctx, q)

@@ -104,6 +104,10 @@ func describeRemoval(req admin.RemovalRequest, r *admin.RemovalResult) string {
 		req.Region)
 	out.WriteString("and, without a standby, users who shared no conversation with another region.\n")
 	fmt.Fprintf(&out, "%s has been removed. Remove it from links in the other regions.\n", req.Region)
+	for _, name := range r.Unlinked {
+		fmt.Fprintf(&out, "The lists above are incomplete, because %s is missing from links.\n", name)
+		out.WriteString("If it is lost too, remove it next. Otherwise, link it and run this command again.\n")
+	}
 	if r.Users == 0 { // any name is accepted, because a lost region may already be gone from links
 		fmt.Fprintf(&out, "No user's home was %s. Unless an earlier run moved them, check the name.\n", req.Region)
 	}

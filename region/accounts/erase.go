@@ -70,12 +70,24 @@ func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (event
 			n, err := er.eraseIn(ctx, name, accounts[0], onlyCount)
 			events += n
 			if err != nil && errs[1+i] == nil {
-				errs[1+i] = fmt.Errorf("the erasure in %s is incomplete: %w", name, err)
+				errs[1+i] = IncompleteErasure(name, err)
 			}
 		}
 	}
 
+	if _, err := er.peers.Refresh(ctx); err != nil { // last, because the others have just reported their links
+		errs = append(errs, IncompleteErasure(er.name, err))
+	}
+	for _, name := range er.peers.Unlinked() {
+		errs = append(errs, IncompleteErasure(name, er.peers.NoLinkError(name)))
+	}
 	return events, errors.Join(errs...)
+}
+
+// IncompleteErasure returns the error for a region that may still have a user's content. history.Erasures recognizes
+// its text in the audit log.
+func IncompleteErasure(region string, reason error) error {
+	return fmt.Errorf("the erasure in %s is incomplete: %w", region, reason)
 }
 
 // eraseIn runs EraseLocal in another region.

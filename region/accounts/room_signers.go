@@ -78,7 +78,7 @@ func (er *Eraser) allRoomSigners(ctx context.Context, user string) (RoomSigners,
 		return all, err
 	}
 
-	for _, name := range er.peers.Names() {
+	for _, name := range er.peers.All() {
 		theirs, err := er.remote.RoomSigners(ctx, name, user)
 		if err != nil {
 			return all, fmt.Errorf("ask %s about the user's rooms: %w", name, err)

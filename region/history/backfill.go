@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -100,6 +101,9 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 	if err == nil && !reachesUpto(page, c.HistoryStart) {
 		page, err = h.completeFromDatabase(ctx, c, page)
 	}
+	if err == nil && !reachesUpto(page, c.HistoryStart) {
+		err = h.CheckSources(ctx, c)
+	}
 	if err != nil {
 		return err
 	}
@@ -107,6 +111,22 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 	page, err = h.FindMissing(ctx, page, Query{Bytes: maxBackfillBytes})
 	h.logCopiedAsMissing(ctx, err)
 	return WriteBackfill(ctx, sh, c, page)
+}
+
+// CheckSources returns an error if a region without a link may have events from below a conversation's history start.
+// A backfill then records no event as lost.
+func (h *History) CheckSources(ctx context.Context, c *state.View) error {
+	if _, err := h.peers.Refresh(ctx); err != nil {
+		return err
+	}
+
+	if names := h.peers.Unlinked(); len(names) > 0 {
+		return h.peers.NoLinkError(names[0])
+	}
+	if h.peers.Standing(c.HistoryRegion) == peers.Unconfirmed {
+		return h.peers.NoLinkError(c.HistoryRegion)
+	}
+	return nil
 }
 
 // WriteBackfill writes a page of the events below a conversation's history start, the newest first, in several entries.

@@ -221,7 +221,7 @@ func (h *History) othersContents(
 	ask := func(ctx context.Context, region string) (map[event.ID]Content, error) {
 		return read(ctx, region, conv, missing)
 	}
-	answers, err := fanout.Partial(ctx, pageTimeout, h.peers.Names(), ask)
+	answers, err := fanout.Partial(ctx, pageTimeout, h.peers.All(), ask)
 	for _, contents := range answers {
 		for id, content := range contents {
 			if !found[id].isDeleted { // some regions may not have the deletion yet

@@ -21,7 +21,7 @@ func (h *History) regionsToAsk(historyRegion string, askedRegions []string) []st
 	if !h.peers.IsRemoved(historyRegion) {
 		return []string{historyRegion}
 	}
-	return slices.DeleteFunc(h.peers.Names(), func(name string) bool { return slices.Contains(askedRegions, name) })
+	return slices.DeleteFunc(h.peers.All(), func(name string) bool { return slices.Contains(askedRegions, name) })
 }
 
 // pageFromAllRegions merges the other regions' parts of a page. Events that the result lacks count as lost, so the call
@@ -72,7 +72,7 @@ const pageTimeout = time.Minute
 
 // askAllForPage returns the pages of the regions that answer, and an error if one does not.
 func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) ([]Page, error) {
-	names := slices.DeleteFunc(h.peers.Names(), func(name string) bool { return slices.Contains(q.AskedRegions, name) })
+	names := slices.DeleteFunc(h.peers.All(), func(name string) bool { return slices.Contains(q.AskedRegions, name) })
 	pages, err := fanout.Partial(ctx, pageTimeout, names, func(ctx context.Context, name string) (Page, error) {
 		page, err := h.remote.Page(ctx, name, conv, q)
 		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {

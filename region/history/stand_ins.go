@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -72,7 +73,7 @@ func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Query
 // otherReplicas returns the regions that can stand in for a history region, the nearest first.
 func (h *History) otherReplicas(c *state.View, askedRegions []string) []string {
 	regions := slices.DeleteFunc(slices.Clone(c.Replicas), func(name string) bool {
-		return name == c.HistoryRegion || slices.Contains(askedRegions, name) || h.peers.IsRemoved(name)
+		return name == c.HistoryRegion || slices.Contains(askedRegions, name) || h.peers.Standing(name) != peers.Linked
 	})
 	slices.SortStableFunc(regions, func(a, b string) int {
 		return cmp.Compare(h.peers.Info(a).RoundTrip, h.peers.Info(b).RoundTrip)

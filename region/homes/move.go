@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/zones"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -24,6 +25,8 @@ import (
 type MoveProgress struct {
 	HomeApplied bool // each shard has the user's home from this move or a later one
 	Backfilling int  // number of the user's conversations that still need a backfill
+	// Obstacle says what an operator may have to change before those backfills can finish, or is "".
+	Obstacle string
 	// Complete has the heads of the requested conversations that the region has completely. Events that are lost do not
 	// count.
 	Complete map[event.Conv]event.Cursor
@@ -74,7 +77,7 @@ type Moves struct {
 // report at the start of each stage, and returns when all regions have completed the move or ctx is done.
 //
 // MoveUser may be called again to continue an interrupted move, and on several nodes. If newHome is this region, it
-// cancels the move. If the user's home region was removed, this region first becomes their home. EndInterrupted ends
+// cancels the move. If the user's home region has vanished, this region first becomes their home. EndInterrupted ends
 // interrupted moves that are not continued.
 func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(Stage)) error {
 	return m.move(ctx, user, newHome, nil, report)
@@ -91,7 +94,7 @@ func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Tra
 		return err
 	}
 
-	if m.peers.IsRemoved(u.GetHome()) {
+	if m.HasVanished(u.GetHome()) {
 		u = &logpb.UserHome{User: u.GetUser(), Home: m.name, Moves: u.GetMoves() + 1}
 		if err := m.TakeOver(ctx, u); err != nil {
 			return err
@@ -108,6 +111,20 @@ func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Tra
 		return errors.Join(err, readErr)
 	}
 	return m.moveFrom(ctx, user, latest, newHome, trail, report)
+}
+
+// HasVanished reports whether an operator may take users from a home without asking it: it isn't linked, and shows no
+// sign of life.
+func (m *Moves) HasVanished(home string) bool {
+	if standing := m.peers.Standing(home); standing != peers.Unlinked {
+		return standing != peers.Linked
+	}
+
+	a, isAbsent := m.peers.Absentee(home)
+	return isAbsent && !a.IsRunning && !slices.ContainsFunc(a.LinkedBy, func(peer string) bool {
+		_, isReachable := m.peers.Info(peer).Reachable[home]
+		return isReachable
+	})
 }
 
 // mayMoveAfter reports whether MoveUser should try again after a conflict. A conflict means that someone else changed
@@ -316,18 +333,24 @@ func (m *Moves) waitProgress(
 	err := retry.Until(ctx, func() (_ bool, err error) {
 		answers := fanout.Each(ctx, progressTimeout, pending, ask)
 		pending = nil
+		obstacle := ""
 		for _, a := range answers {
 			if a.Err != nil || !isEnough(a.Value) {
 				pending = append(pending, a.From)
 				err = cmp.Or(err, a.Err)
+				obstacle = cmp.Or(obstacle, a.Value.Obstacle)
 			}
 		}
 
-		if err == nil {
+		reason := err
+		if err == nil && obstacle != "" {
+			reason = errors.New(obstacle)
+		}
+		if reason == nil {
 			answered = time.Now()
 		} else if !reported && time.Since(answered) > maxUnreportedSilence {
 			reported = true
-			report(Waiting(err))
+			report(Waiting(reason))
 		}
 		return len(pending) == 0, err
 	})
@@ -381,6 +404,7 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		return a, err
 	}
 
+	var unfilled *state.View
 	for _, sh := range m.shards {
 		views, err := sh.StoredConversations(ctx, u.GetUser())
 		if err != nil {
@@ -389,7 +413,13 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		for _, v := range views {
 			if v.NeedsBackfill {
 				a.Backfilling++
+				unfilled = v
 			}
+		}
+	}
+	if unfilled != nil && len(m.peers.Absentees()) > 0 {
+		if err := m.history.CheckSources(ctx, unfilled); err != nil {
+			a.Obstacle = err.Error()
 		}
 	}
 

@@ -87,6 +87,9 @@ func (h *Homes) SignIn(ctx context.Context, user, tokenHome string) (string, err
 	}
 
 	home, err := h.learnHome(ctx, user)
+	if home == "" && err == nil && len(h.peers.Unlinked()) > 0 {
+		err = ErrAway
+	}
 	lacksAnswers := tokenHome != "" && errors.Is(err, shard.ErrUnavailable)
 	if home != "" || (err != nil && !lacksAnswers) {
 		return home, err

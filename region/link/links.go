@@ -418,45 +418,6 @@ func (l *Links) Info(name string) peers.Info {
 	return info
 }
 
-// MoveProgress implements homes.Remote.
-func (l *Links) MoveProgress(
-	ctx context.Context, name string, user *logpb.UserHome, convs []event.Conv,
-) (homes.MoveProgress, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return homes.MoveProgress{}, err
-	}
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return homes.MoveProgress{}, err
-	}
-	defer cancel()
-
-	q := &linkpb.ArrivedRequest{UserHome: user}
-	for _, c := range convs {
-		q.Convs = append(q.Convs, c[:])
-	}
-	reply, err := p.client.Arrived(ctx, q)
-	if err != nil {
-		return homes.MoveProgress{}, p.fromStatus(err)
-	}
-
-	a := homes.MoveProgress{
-		HomeApplied: reply.GetHomeApplied(),
-		Backfilling: int(reply.GetBackfilling()),
-		Complete:    make(map[event.Conv]event.Cursor),
-	}
-	for _, w := range reply.GetComplete() {
-		conv, err := event.ConvFromBytes(w.GetConv())
-		if err != nil {
-			return a, fmt.Errorf("region %s: %w", name, err)
-		}
-		a.Complete[conv] = logpb.ToCursor(w.GetHeads())
-	}
-
-	return a, nil
-}
-
 func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) {
 	ctx, cancel, err := p.whileReachable(ctx)
 	if err != nil {

@@ -34,7 +34,8 @@ const (
 )
 
 // WatchLostRegions reconciles the shards that this node leads when a region is lost or removed, and ends the links to
-// lost regions that an operator has removed. It must be called after Follow, and returns when ctx ends.
+// lost regions that an operator has removed. It also keeps the node's roster current. It must be called after Follow,
+// and returns when ctx ends.
 func (l *Links) WatchLostRegions(ctx context.Context) {
 	var running sync.WaitGroup
 	defer running.Wait()
@@ -48,11 +49,15 @@ func (l *Links) WatchLostRegions(ctx context.Context) {
 	}
 
 	for wait := time.Duration(0); retry.Sleep(ctx, wait); wait = clock.UntilTick(lostInterval) {
-		if b, err := l.region.Shards()[0].Bootstrap(ctx); err == nil { // on error, the previous records still apply
-			if err := l.unlink(b.GetRemovedRegions()); err != nil {
-				l.cfg.Logger.Warn("cannot close the link to a removed region", "err", err)
-			}
+		roster, err := l.region.Peers.Refresh(ctx)
+		if err != nil {
+			continue // the previous roster still applies
 		}
+
+		if err := l.unlink(roster.GetLost()); err != nil {
+			l.cfg.Logger.Warn("cannot close the link to a removed region", "err", err)
+		}
+		_ = l.region.Peers.Enlist(ctx, roster) // the next iteration retries
 	}
 }
 

@@ -244,8 +244,10 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	}
 
 	reachable := make(map[string][]string)
+	links := slices.Clone(reply.GetUnreachable())
 	for _, x := range reply.GetReachable() {
 		reachable[x.GetRegion()] = x.GetServes()
+		links = append(links, x.GetRegion())
 	}
 
 	p.update(func() {
@@ -255,6 +257,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 			Standby:   reply.GetStandby(),
 			Failovers: reply.GetFailovers(),
 			Reachable: reachable,
+			Links:     links,
 			Version:   p.info.Version,
 		}
 		p.greetedAt = time.Now()

@@ -208,7 +208,7 @@ func (r *reader) fetchDifferences(
 	heads := logpb.ToCursor(snapshot.GetHeads())
 	m := missing{
 		conv: conv, after: logpb.ToCursor(own.GetHeads()), upto: heads,
-		isReconciling: r.lost == "", // a lost region can't fill gaps in a later reconciliation
+		isReconciling: r.mayFillLater(),
 		write: func(items []*logpb.ReplicationItem) error {
 			if areLate {
 				r.peer.traceFetched(items, r.region.Name())
@@ -220,19 +220,14 @@ func (r *reader) fetchDifferences(
 		return err
 	}
 
-	m.isKnownLost = true
-	for _, g := range own.GetGaps() {
-		m.after = event.Cursor{}.With(g.GetOrigin(), g.GetAfter())
-		m.upto = event.Cursor{{Origin: g.GetOrigin(), Seq: g.GetUpto()}}
-		if heads.Get(g.GetOrigin()) <= g.GetAfter() {
-			continue
-		}
-		if err := r.fetch(ctx, m); err != nil {
-			return err
-		}
-	}
+	isBeyondHeads := func(g *logpb.Gap) bool { return heads.Get(g.GetOrigin()) <= g.GetAfter() }
+	return r.fetchGaps(ctx, m, slices.DeleteFunc(own.GetGaps(), isBeyondHeads))
+}
 
-	return nil
+// mayFillLater reports whether a later reconciliation can fill the gaps that this one leaves. None follows that for a
+// lost region, except when several are removed in turn.
+func (r *reader) mayFillLater() bool {
+	return r.lost == "" || (r.region.Peers.IsRemoved(r.lost) && len(r.region.Peers.Unlinked()) > 0)
 }
 
 // restoreHomes registers the users whose home is this region, if this region has lost their registration with its log.

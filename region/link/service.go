@@ -210,8 +210,13 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	reply.Zones = s.region.Zones.Holdings()
 	reply.CutOff = s.IsCutOff != nil && s.IsCutOff()
-	for name, serves := range s.region.Failovers.ReachableRegions() {
-		reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
+	reachable := s.region.Failovers.ReachableRegions()
+	for _, name := range s.region.Peers.Names() {
+		if serves, isReachable := reachable[name]; isReachable {
+			reply.Reachable = append(reply.Reachable, &linkpb.ReachableRegion{Region: name, Serves: serves})
+		} else {
+			reply.Unreachable = append(reply.Unreachable, name)
+		}
 	}
 
 	if q.GetLastRows() {
@@ -270,35 +275,6 @@ func (s *Service) Erase(ctx context.Context, q *linkpb.EraseRequest) (*linkpb.Er
 	}
 	n, err := s.region.Eraser.EraseLocal(ctx, q.GetUser(), q.GetOnlyCount())
 	return &linkpb.EraseReply{Events: uint64(n)}, toStatus(err)
-}
-
-// Arrived implements the gRPC service. It returns how far this region has processed a move.
-func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkpb.ArrivedReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
-
-	convs := make([]event.Conv, len(q.GetConvs()))
-	for i, b := range q.GetConvs() {
-		var err error
-		if convs[i], err = event.ConvFromBytes(b); err != nil {
-			return nil, status.Error(codes.InvalidArgument, err.Error())
-		}
-	}
-
-	a, err := s.region.Moves.Progress(ctx, q.GetUserHome(), convs)
-	if err != nil {
-		return nil, toStatus(err)
-	}
-
-	reply := &linkpb.ArrivedReply{HomeApplied: a.HomeApplied, Backfilling: uint32(a.Backfilling)}
-	for conv, heads := range a.Complete {
-		reply.Complete = append(reply.Complete, &linkpb.CompleteConversation{
-			Conv:  conv[:],
-			Heads: logpb.FromCursor(heads),
-		})
-	}
-	return reply, nil
 }
 
 // Introduce implements the gRPC service. It returns the snapshot with which another region starts a replica.

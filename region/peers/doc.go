@@ -3,7 +3,8 @@
 //
 // # Guarantees
 //
-// Methods without a context send no request and never block.
+//   - Methods without a context send no request and never block.
+//   - From entry version 9 on, a region counts as removed only after an operator's command: see roster.go.
 //
 // # Left to others
 //
@@ -11,5 +12,5 @@
 //
 // # Ownership
 //
-// Peers has no state or locks of its own and is safe for concurrent use.
+// Peers keeps only the latest roster, has no locks, and is safe for concurrent use.
 package peers

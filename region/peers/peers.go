@@ -2,7 +2,7 @@ package peers
 
 import (
 	"context"
-	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -41,6 +41,8 @@ type Info struct {
 	ReroutedAt time.Time
 	// Reachable has the regions that it reaches, each with the lost regions whose users are served there.
 	Reachable map[string][]string
+	// Links has the regions that it links. An earlier version reports only those that it reaches.
+	Links []string
 }
 
 // Positions are the positions of another region, by shard.
@@ -55,6 +57,7 @@ type Peers struct {
 
 	name   string // of this region
 	shards shard.Set
+	roster atomic.Pointer[roster] // nil before the first Refresh
 }
 
 // New returns the peers of the named region. links may be nil for a region that never has any.
@@ -75,12 +78,6 @@ func (noLinks) Info(string) Info { return Info{} }
 func (p *Peers) IsStandalone() bool {
 	_, isStandalone := p.Links.(noLinks)
 	return isStandalone
-}
-
-// IsRemoved reports whether a home or history region was removed: this region has no link to it. It returns false for
-// "", the home of an unknown user.
-func (p *Peers) IsRemoved(region string) bool {
-	return region != "" && region != p.name && !p.IsStandalone() && !slices.Contains(p.Names(), region)
 }
 
 // respondTimeout is how long Responds waits.

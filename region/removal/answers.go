@@ -6,12 +6,15 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -73,8 +76,17 @@ func (r *Remover) status(ctx context.Context, q *querypb.RemovalRequest) (*query
 		}
 	}
 
-	reply.Answers = q.GetLost() && r.own.Peers.Responds(ctx, q.GetRegion())
+	if _, err := r.own.Peers.Refresh(ctx); err != nil {
+		return nil, err
+	}
+	reply.Answers = q.GetLost() && r.isRunning(ctx, q.GetRegion())
 	return reply, nil
+}
+
+// isRunning reports whether a region responds or, if it isn't linked, reads this region's log.
+func (r *Remover) isRunning(ctx context.Context, name string) bool {
+	a, _ := r.own.Peers.Absentee(name)
+	return a.IsRunning || r.own.Peers.Responds(ctx, name)
 }
 
 // waitAllReplicated waits until this region has replicated the current rows of all others.
@@ -90,13 +102,16 @@ func (r *Remover) waitAllReplicated(ctx context.Context) error {
 // recordRemoval records in all shards that a lost region is removed. The nodes then end their links to it, and the
 // leaders reconcile with the remaining regions.
 func (r *Remover) recordRemoval(ctx context.Context, name string) error {
-	if name == r.own.Region || r.own.Peers.Responds(ctx, name) {
+	if name == r.own.Region || r.isRunning(ctx, name) {
 		return &state.Refusal{
 			Code:    state.BadRequest,
 			Message: name + " is not lost: it still responds to " + r.own.Region,
 		}
 	}
 
+	if err := r.own.Peers.RecordRemoval(ctx, name); err != nil {
+		return err
+	}
 	for _, sh := range r.own.Shards {
 		if _, err := sh.Execute(ctx, &logpb.Command{RemoveRegion: &logpb.RemovedRegion{Region: name}}); err != nil {
 			return fmt.Errorf("record the removal of %s: %w", name, err)
@@ -139,7 +154,24 @@ func (r *Remover) backfill(
 		}
 	}
 
-	return reply, nil
+	if reply.GetAgain() {
+		return reply, nil
+	}
+	return reply, r.fillGaps(ctx, page, q.GetRegion())
+}
+
+// fillGaps fetches the events of a page that count as lost here, although the region that is removed still has them.
+func (r *Remover) fillGaps(ctx context.Context, page *querypb.Inventory, removed string) error {
+	if r.own.Peers.Standing(removed) != peers.Linked {
+		return nil
+	}
+
+	filling, ctx := errgroup.WithContext(ctx)
+	filling.SetLimit(removalAtOnce)
+	for _, x := range page.GetLost() {
+		filling.Go(func() error { return r.own.Remote.FillGaps(ctx, shard.ToConv(x.GetConv()), removed) })
+	}
+	return filling.Wait()
 }
 
 // dependentHistory returns the conversations whose history region is removed, or has no complete replica itself and
@@ -155,9 +187,15 @@ func (r *Remover) dependentHistory(
 		byRegion[v.GetHistoryRegion()] = append(byRegion[v.GetHistoryRegion()], shard.ToConv(v.GetId()))
 	}
 
+	isLost := r.own.Peers.Standing(removed) != peers.Linked
 	for name, some := range byRegion {
+		standing := r.own.Peers.Standing(name)
+		if isLost && standing == peers.Unconfirmed && name != removed {
+			continue // the command that confirms its removal copies them
+		}
+
 		var there homes.MoveProgress
-		if name != removed && !r.own.Peers.IsRemoved(name) {
+		if name != removed && standing == peers.Linked {
 			if there, err = r.own.Remote.MoveProgress(ctx, name, nil, some); err != nil {
 				return nil, err
 			}
@@ -170,8 +208,12 @@ func (r *Remover) dependentHistory(
 	return convs, nil
 }
 
-// recordFinish adds the end of a planned removal to this region's measurements.
+// recordFinish records the end of a planned removal in the roster, and in this region's measurements.
 func (r *Remover) recordFinish(ctx context.Context, name string) error {
+	if err := r.own.Peers.RecordRemoval(ctx, name); err != nil {
+		return err
+	}
+
 	now := time.Now()
 	i := slo.Incident{Start: now, End: now, Region: name, Kind: slo.KindRemoval}
 	i.Text = i.Describe()

@@ -32,6 +32,8 @@ type Remote interface {
 	Remove(ctx context.Context, region string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error)
 	// MoveProgress is as in homes.Remote.
 	MoveProgress(ctx context.Context, region string, u *logpb.UserHome, convs []event.Conv) (homes.MoveProgress, error)
+	// FillGaps fetches the events of a conversation that this region has recorded as lost, if other regions have them.
+	FillGaps(ctx context.Context, conv event.Conv, sources ...string) error
 }
 
 // Config has the name of this region, and the parts of it that a removal uses.
@@ -88,6 +90,9 @@ type Result struct {
 	WithoutStandby []string `json:"without_standby,omitempty"`
 	// LostEvents has, by conversation, how many of its events are missing at most after the removal of a lost region.
 	LostEvents map[string]uint64 `json:"lost_events,omitempty"`
+	// Unlinked are the other regions that are neither linked nor removed. While there are any, the removal of a lost
+	// region leaves its history and files for later, and doesn't count their losses.
+	Unlinked []string `json:"unlinked,omitempty"`
 }
 
 // BlockedError means that an operator must change something before a region can be removed.
@@ -135,8 +140,8 @@ func (a *attempt) steps() []step {
 			{"reconciling the remaining regions", a.unlink},
 			{"moving users", a.takeOverUsers},
 			{"waiting for the links", a.readLogs},
-			{"copying history", a.copyHistory},
-			{"moving files", a.MoveFiles},
+			{"copying history", a.unlessPostponed(a.copyHistory)},
+			{"moving files", a.unlessPostponed(a.MoveFiles)},
 			{"checking that no user is left", a.verify},
 			{"counting what is lost", a.countLosses},
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -77,6 +78,17 @@ func (a *attempt) checkRegions(ctx context.Context) error {
 			if other != a.Region && !slices.Contains(a.regions(), other) {
 				add("%s has a link to %s, but %s does not: list the same regions in links everywhere",
 					name, other, a.own.Region)
+			}
+		}
+	}
+
+	if !a.IsLost {
+		for _, name := range a.own.Peers.Unlinked() {
+			if absentee, _ := a.own.Peers.Absentee(name); absentee.WasRemoved {
+				add("%s was removed, but is still running: stop its nodes", name)
+			} else {
+				add("%s has no link to %s: add it to links or, if it is gone for good, run %s",
+					a.own.Region, name, peers.RemovalCommand(name, a.To))
 			}
 		}
 	}
@@ -335,6 +347,23 @@ func (a *attempt) moveInvitations(ctx context.Context) error {
 	return a.eachPage(ctx, []string{a.Region}, querypb.RemovalRequest_INVENTORY, q, visit)
 }
 
+// unlessPostponed skips a step of a lost region's removal while another region is unlinked, because that one may still
+// have what seems lost. The step covers all removed regions when it runs for the last one.
+func (a *attempt) unlessPostponed(run func(context.Context) error) func(context.Context) error {
+	return func(ctx context.Context) error {
+		if len(a.result.Unlinked) == 0 {
+			isRemoved := func(name string) bool { return name == a.Region }
+			a.result.Unlinked = slices.DeleteFunc(a.own.Peers.Unlinked(), isRemoved)
+		}
+		if len(a.result.Unlinked) == 0 {
+			return run(ctx)
+		}
+
+		a.note("postponed, because links lacks " + strings.Join(a.result.Unlinked, ", "))
+		return nil
+	}
+}
+
 // copyHistory makes the remaining regions copy the earlier events that they would read from the removed one.
 func (a *attempt) copyHistory(ctx context.Context) error {
 	visit := func(_ string, reply *querypb.RemovalReply) error {
@@ -431,8 +460,8 @@ func (a *attempt) countLosses(ctx context.Context) error {
 	return a.eachPage(ctx, a.remaining(), querypb.RemovalRequest_INVENTORY, &querypb.InventoryQuery{}, visit)
 }
 
-// finish has the remaining regions record the removal, so that SLO reports don't count the region's stop as downtime.
-// It skips regions whose release can't, because a report needs only one record.
+// finish has the remaining regions record the removal, so that the region's stop is neither an outage nor downtime in
+// SLO reports. It skips regions whose release can't, because one record is enough.
 func (a *attempt) finish(ctx context.Context) error {
 	for _, name := range a.remaining() {
 		_, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_FINISH})

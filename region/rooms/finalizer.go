@@ -132,7 +132,7 @@ func (f *finalizer) startRound(ctx context.Context, rooms []*logpb.HiddenRoom) e
 // confirm reports whether all regions have confirmed the current round.
 func (f *finalizer) confirm(ctx context.Context) (isConfirmed bool, err error) {
 	isConfirmed = true
-	for _, a := range fanout.Each(ctx, confirmTimeout, f.cfg.Peers.Names(), f.askConfirmation) {
+	for _, a := range fanout.Each(ctx, confirmTimeout, f.cfg.Peers.All(), f.askConfirmation) {
 		if a.Err != nil {
 			err = cmp.Or(err, fmt.Errorf("wait for %s to confirm it: %w", a.From, a.Err))
 			continue

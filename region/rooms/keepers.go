@@ -81,7 +81,7 @@ func (r *Rooms) checkKeepers(
 
 // checksFor returns the checks for the kept rooms among rooms. A room that has never left its region needs none.
 func (r *Rooms) checksFor(rooms []*logpb.ListedRoom) (checks []copyCheck) {
-	regions := append([]string{r.cfg.Region}, r.cfg.Peers.Names()...)
+	regions := append([]string{r.cfg.Region}, r.cfg.Peers.All()...)
 	for _, room := range rooms {
 		if !room.GetIsKept() || len(room.GetOtherRegions()) == 0 {
 			continue

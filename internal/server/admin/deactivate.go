@@ -80,7 +80,7 @@ func explainIncomplete(err error) error {
 func (b *Backend) describeAccountChange(ctx context.Context, user string) (result AccountResult) {
 	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Links.VersionErrors(ctx, state.VersionAccounts) {
+	for name, err := range b.Region.Peers.VersionErrors(ctx, state.VersionAccounts) {
 		why := err.Error() + ". The region will apply the change once it is reachable"
 		if errors.Is(err, peers.ErrEarlierVersion) {
 			why = err.Error() + ". The region accepts new tokens for the user until its upgrade is finalized"

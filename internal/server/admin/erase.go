@@ -4,6 +4,8 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 var eraseRoute = route{
@@ -32,7 +34,8 @@ func (c *Client) Erase(ctx context.Context, req EraseRequest) (EraseResult, erro
 }
 
 func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResult, err error) {
-	if _, err := b.HomeOf(ctx, req.User); err != nil {
+	home, err := b.HomeOf(ctx, req.User)
+	if err != nil {
 		return result, err
 	}
 	if !req.OnlyCount {
@@ -43,7 +46,12 @@ func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResu
 			return result, err
 		}
 	}
-	if result.Events, err = b.Region.Eraser.Erase(ctx, req.User, req.OnlyCount); err != nil {
+
+	result.Events, err = b.Region.Eraser.Erase(ctx, req.User, req.OnlyCount)
+	if err == nil && b.Region.Peers.Standing(home) == peers.Unconfirmed {
+		err = accounts.IncompleteErasure(home, b.Region.Peers.NoLinkError(home))
+	}
+	if err != nil {
 		result.Error = err.Error()
 	}
 	return result, nil

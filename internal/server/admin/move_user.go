@@ -26,7 +26,7 @@ func (b *Backend) moveUser(ctx context.Context, req moveUserRequest) (struct{}, 
 	if err != nil {
 		return struct{}{}, err
 	}
-	if b.Region.Peers.IsRemoved(region) {
+	if b.Region.Moves.HasVanished(region) {
 		region = req.To
 	}
 	return moveUserCall.In(ctx, b, region, req)

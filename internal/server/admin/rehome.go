@@ -115,7 +115,7 @@ func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCa
 	if err != nil {
 		return MoveCandidates{}, err
 	}
-	if home != b.RegionName && home != to && !b.Region.Peers.IsRemoved(home) {
+	if home != b.RegionName && home != to && !b.Region.Moves.HasVanished(home) {
 		return MoveCandidates{}, fmt.Errorf("the home region of %s is %s: use a node in that region", user, home)
 	}
 	c := MoveCandidates{People: []string{user}}

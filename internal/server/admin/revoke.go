@@ -81,7 +81,7 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	}
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Links.VersionErrors(othersCtx, state.VersionRevocations) {
+	for name, err := range b.Region.Peers.VersionErrors(othersCtx, state.VersionRevocations) {
 		again := errors.Is(err, peers.ErrEarlierVersion)
 		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: err.Error(), Again: again})
 	}

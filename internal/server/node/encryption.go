@@ -23,7 +23,7 @@ func encryptionPart(n *Node) part {
 				Members:       n.members,
 				Placement:     n.cluster.Placement,
 				IsRestored:    n.recovery.Requested && n.recovery.Backup != "",
-				VersionErrors: n.links.VersionErrors,
+				VersionErrors: n.region.Peers.VersionErrors,
 				Report:        n.report.Region,
 				Logger:        n.log,
 			})

@@ -50,7 +50,7 @@ func filesPart(n *Node) part {
 				Types:       n.cfg.Files.Types,
 				Place:       n.placeOf(storage.Files),
 				Conn:        func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) },
-				Regions:     func() []string { return n.links.Names() },
+				Regions:     func() []string { return n.region.Peers.All() },
 				Now:         n.now,
 				Logger:      n.log,
 			})

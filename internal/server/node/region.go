@@ -2,11 +2,15 @@ package node
 
 import (
 	"context"
+	"time"
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/link"
 )
+
+// rosterTimeout is how long a starting node waits to learn which regions exist.
+const rosterTimeout = 2 * time.Second
 
 // regionPart builds the region from its shards and its links to other regions. Nothing crosses the links in either
 // direction until replicationPart starts, except for probes and this node's own requests.
@@ -33,6 +37,10 @@ func regionPart(n *Node) part {
 			n.region.Standby.Set(n.cfg.Standby)
 			n.region.SignUp.Configure(n.cfg.Auth.Accounts.RegistrationOnly)
 			n.region.Zones.Set(n.cfg.HeldZones(), n.storage.Load().regions()...)
+
+			ctx, cancel := context.WithTimeout(ctx, rosterTimeout)
+			defer cancel()
+			_, _ = n.region.Peers.Refresh(ctx) // replicationPart repeats it, and no region counts as removed meanwhile
 			return nil
 		},
 		reload: func(r *reload) {

@@ -72,10 +72,12 @@ func (c Call[H, Request, Response]) In(ctx context.Context, h H, region string, 
 	}
 }
 
-// Everywhere runs the call in all regions in parallel, and returns their answers sorted by region.
+// Everywhere runs the call in all regions in parallel, and returns their answers sorted by region. A region that is
+// missing from links gets an error.
 func (c Call[H, Request, Response]) Everywhere(
 	ctx context.Context, timeout time.Duration, h H, req Request,
 ) []fanout.Answer[string, Response] {
 	call := func(ctx context.Context, region string) (Response, error) { return c.In(ctx, h, region, req) }
-	return fanout.Each(ctx, timeout, slices.Sorted(slices.Values(h.host().AllRegions())), call)
+	regions := append(h.host().Region.Peers.All(), h.host().RegionName)
+	return fanout.Each(ctx, timeout, slices.Sorted(slices.Values(regions)), call)
 }

@@ -28,7 +28,7 @@ type Hosted interface{ host() *Host }
 
 func (h *Host) host() *Host { return h }
 
-// AllRegions returns this region, and then the others.
+// AllRegions returns this region, and then the linked ones.
 func (h *Host) AllRegions() []string { return append([]string{h.RegionName}, h.Links.Regions()...) }
 
 // HomeOf returns a user's home region, or an error if the user is not registered.

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/removal"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -100,7 +101,7 @@ func TestUserOfARemovedRegionCanMove(t *testing.T) {
 
 		home, err := whenAvailable(w, func() (string, error) { return bb.Homes.Home(w.ctx, "cid") })
 		require.NoError(t, err)
-		require.True(t, bb.Peers.IsRemoved(home), home)
+		w.Eventually("cc shows no sign of life", func() bool { return bb.Moves.HasVanished(home) })
 		bb.rehome("cid", "bb")
 		w.waitUntilServedBy("cid", "bb")
 		bb.waitFor(tea)
@@ -273,9 +274,10 @@ func TestRemovalNoticesUsersWhoAreOnTheirWay(t *testing.T) {
 	})
 }
 
-// The history region of two replicas is lost and taken out of the links. Each request gets what any region still has.
+// The history region of two replicas is lost and taken out of the links, which removes it before entry version 9. Each
+// request gets what any region still has.
 func TestHistoryOutlivesItsRegion(t *testing.T) {
-	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	run(t, beforeRoster, func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 		tea := w.open("ann")
 		lost := aa.say(tea, "ann", "lost tea")
@@ -287,6 +289,7 @@ func TestHistoryOutlivesItsRegion(t *testing.T) {
 		cc.waitFor(tea)
 		aa.stop()
 		w.unlink(aa, bb, cc)
+		w.waitForStanding("aa", peers.Removed)
 
 		all, pins := []string{"early tea", "a reply", "local tea"}, []event.ID{reply, lost, root}
 		for _, s := range w.running() {

@@ -109,7 +109,7 @@ func (im *Importer) checkSupported(ctx context.Context) error {
 	if bootstrap.GetInUse() < state.VersionImport {
 		return &state.Refusal{Code: state.Unsupported, Message: "the upgrade of " + im.RegionName + " is not finalized"}
 	}
-	failures := im.Links.VersionErrors(ctx, state.VersionImport)
+	failures := im.Region.Peers.VersionErrors(ctx, state.VersionImport)
 	for _, name := range slices.Sorted(maps.Keys(failures)) {
 		err = errors.Join(err, fmt.Errorf("an import needs all regions: %s: %w", name, failures[name]))
 	}

@@ -58,7 +58,7 @@ func (in *Invitations) List(
 	list := func(ctx context.Context, name string) ([]*logpb.Invitation, error) {
 		return in.remote.Invite(ctx, name, nil, conv)
 	}
-	for _, a := range fanout.Each(ctx, listTimeout, in.peers.Names(), list) {
+	for _, a := range fanout.Each(ctx, listTimeout, in.peers.All(), list) {
 		all[a.From] = a.Value
 		if a.Err != nil {
 			unreachable = append(unreachable, a.From)

@@ -955,6 +955,7 @@ type GreetReply struct {
 	Failovers     []*logpb.Failover      `protobuf:"bytes,281,rep,name=failovers,proto3" json:"failovers,omitempty"`                       // the regions whose standby it is
 	ReadRows      []uint64               `protobuf:"varint,282,rep,packed,name=read_rows,json=readRows,proto3" json:"read_rows,omitempty"` // by shard: up to which row it has read the log of the region that asks
 	Reachable     []*ReachableRegion     `protobuf:"bytes,760,rep,name=reachable,proto3" json:"reachable,omitempty"`
+	Unreachable   []string               `protobuf:"bytes,4300,rep,name=unreachable,proto3" json:"unreachable,omitempty"`                             // the rest of the regions that this node links
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                         // those whose rooms its configuration lets it hold
 	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"`                        // this node cannot reach the leaders of its region, and another node may
 	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                                   // of any shard; with version
@@ -1060,6 +1061,13 @@ func (x *GreetReply) GetReadRows() []uint64 {
 func (x *GreetReply) GetReachable() []*ReachableRegion {
 	if x != nil {
 		return x.Reachable
+	}
+	return nil
+}
+
+func (x *GreetReply) GetUnreachable() []string {
+	if x != nil {
+		return x.Unreachable
 	}
 	return nil
 }
@@ -1925,6 +1933,7 @@ type ArrivedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	UserHome      *logpb.UserHome        `protobuf:"bytes,1,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`
 	Convs         [][]byte               `protobuf:"bytes,2,rep,name=convs,proto3" json:"convs,omitempty"`
+	Region        string                 `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"` // that asks; absent from earlier versions
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1973,11 +1982,20 @@ func (x *ArrivedRequest) GetConvs() [][]byte {
 	return nil
 }
 
+func (x *ArrivedRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
 type ArrivedReply struct {
 	state         protoimpl.MessageState  `protogen:"open.v1"`
 	HomeApplied   bool                    `protobuf:"varint,1,opt,name=home_applied,json=homeApplied,proto3" json:"home_applied,omitempty"` // all shards have the user's home from this move or a later one
 	Backfilling   uint32                  `protobuf:"varint,2,opt,name=backfilling,proto3" json:"backfilling,omitempty"`                    // number of their conversations whose earlier events are not complete
 	Complete      []*CompleteConversation `protobuf:"bytes,3,rep,name=complete,proto3" json:"complete,omitempty"`
+	FillsGaps     bool                    `protobuf:"varint,4300,opt,name=fills_gaps,json=fillsGaps,proto3" json:"fills_gaps,omitempty"` // the region that asks has none of the events that complete counts as lost
+	Obstacle      string                  `protobuf:"bytes,4301,opt,name=obstacle,proto3" json:"obstacle,omitempty"`                     // what an operator must change before the backfills can finish
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2031,6 +2049,20 @@ func (x *ArrivedReply) GetComplete() []*CompleteConversation {
 		return x.Complete
 	}
 	return nil
+}
+
+func (x *ArrivedReply) GetFillsGaps() bool {
+	if x != nil {
+		return x.FillsGaps
+	}
+	return false
+}
+
+func (x *ArrivedReply) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
 }
 
 // CompleteConversation is a conversation of which the region has all events up to some heads, except lost ones.
@@ -2324,7 +2356,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xb9\x04\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xdc\x04\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -2336,7 +2368,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\astandby\x18\x98\x02 \x01(\tR\astandby\x126\n" +
 	"\tfailovers\x18\x99\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x1c\n" +
 	"\tread_rows\x18\x9a\x02 \x03(\x04R\breadRows\x12>\n" +
-	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12\x15\n" +
+	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12!\n" +
+	"\vunreachable\x18\xcc! \x03(\tR\vunreachable\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x18\n" +
 	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x124\n" +
 	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x12/\n" +
@@ -2413,14 +2446,18 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\"F\n" +
 	"\x10RoomSignersReply\x12\x1a\n" +
 	"\bcreators\x18\x01 \x03(\tR\bcreators\x12\x16\n" +
-	"\x06others\x18\x02 \x03(\tR\x06others\"\\\n" +
+	"\x06others\x18\x02 \x03(\tR\x06others\"u\n" +
 	"\x0eArrivedRequest\x124\n" +
 	"\tuser_home\x18\x01 \x01(\v2\x17.parley.log.v1.UserHomeR\buserHome\x12\x14\n" +
-	"\x05convs\x18\x02 \x03(\fR\x05convs\"\x95\x01\n" +
+	"\x05convs\x18\x02 \x03(\fR\x05convs\x12\x17\n" +
+	"\x06region\x18\xcc! \x01(\tR\x06region\"\xd2\x01\n" +
 	"\fArrivedReply\x12!\n" +
 	"\fhome_applied\x18\x01 \x01(\bR\vhomeApplied\x12 \n" +
 	"\vbackfilling\x18\x02 \x01(\rR\vbackfilling\x12@\n" +
-	"\bcomplete\x18\x03 \x03(\v2$.parley.link.v1.CompleteConversationR\bcomplete\"T\n" +
+	"\bcomplete\x18\x03 \x03(\v2$.parley.link.v1.CompleteConversationR\bcomplete\x12\x1e\n" +
+	"\n" +
+	"fills_gaps\x18\xcc! \x01(\bR\tfillsGaps\x12\x1b\n" +
+	"\bobstacle\x18\xcd! \x01(\tR\bobstacle\"T\n" +
 	"\x14CompleteConversation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
 	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xcf\x01\n" +
