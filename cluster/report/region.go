@@ -77,6 +77,9 @@ type Node struct {
 	SendHookProblem string        `json:"send_hook_problem,omitempty"` // set while the hook is failing
 	Memory          *Memory       `json:"memory,omitempty"`
 	RecentCrashes   int           `json:"recent_crashes,omitempty"` // within CrashWindow
+
+	// Settings is what Sources.Settings returns. A status lists only the differences.
+	Settings map[string]string `json:"-"`
 }
 
 // Disk is the space and the speed of a voter's disk.
@@ -169,6 +172,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.SignInProblem = answer.GetSignInProblem()
 	n.FilesProblem = answer.GetFilesProblem()
 	n.HasSendHook = answer.HasSendHook
+	n.Settings = answer.GetSettings()
 	n.SendHookProblem = answer.GetSendHookProblem()
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem = answer.GetRestartProblem()

@@ -88,6 +88,8 @@ type Sources struct {
 	FilesProblem func() error
 	// SendHook returns whether the node has a send hook, and its problem if it is failing. It may be nil.
 	SendHook func() (hasHook bool, problem string)
+	// Settings returns the settings that nodes must agree on. It may be nil.
+	Settings func() map[string]string
 	// Memory returns the node's use of memory. It may be nil.
 	Memory func() Memory
 	// RecentCrashes returns how often the node has crashed within CrashWindow. It may be nil.
@@ -210,6 +212,9 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		hasHook, problem := sources.SendHook()
 		n.HasSendHook = &hasHook
 		n.SendHookProblem = problem
+	}
+	if sources.Settings != nil {
+		n.Settings = sources.Settings()
 	}
 	n.Certificates = encodeCertificates(sources.Certificates())
 

@@ -45,6 +45,8 @@ type Backend struct {
 	WAN       *wan.WAN         // nil except in parley dev
 	Now       func() time.Time // dates audit entries
 
+	// Settings returns config.Config.Shared for the configuration in use.
+	Settings func() map[string]string
 	// Problems interprets the status of a region.
 	Problems func(*Status) []Problem
 	// LinkWarning returns why a link to this node would not open now, or "". It may be nil.

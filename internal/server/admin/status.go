@@ -3,12 +3,16 @@ package admin
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
 
@@ -30,6 +34,15 @@ type Status struct {
 	Residency    []StorageProblem `json:"residency,omitempty"` // of the node that was asked
 	// SignUp is nil unless auth.accounts.registration_only is set or still in force.
 	SignUp *signup.Status `json:"sign_up,omitempty"`
+
+	// Differences is the result of CompareSettings.
+	Differences []Difference `json:"differences,omitempty"`
+	// Unlinked has the regions that the node that was asked doesn't link, although they weren't removed.
+	Unlinked []peers.Absentee `json:"unlinked,omitempty"`
+	// LacksDatabase means that this node has no store.url, although the commit log has left content to a database.
+	LacksDatabase bool `json:"lacks_database,omitempty"`
+	// PendingMigrations is how many of this node's migrations the database lacks.
+	PendingMigrations int `json:"pending_migrations,omitempty"`
 }
 
 // LinkStatus is the state of the link to another region.
@@ -53,6 +66,10 @@ type LinkStatus struct {
 
 	// HasSendHook says whether Node has a send hook. It is nil if that is unknown, as with an earlier version.
 	HasSendHook *bool `json:"has_send_hook,omitempty"`
+	// OneSided means that a node of that region doesn't link this one.
+	OneSided bool `json:"one_sided,omitempty"`
+	// Settings has that node's settings for CompareSettings; nil if they are unknown.
+	Settings map[string]string `json:"-"`
 }
 
 // IsDown reports whether the other region can't be read. A congested link works, even while its lag is unknown.
@@ -106,10 +123,19 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 	queries.Go(func() { s.SignUp, _ = b.Region.SignUp.Status(ctx) }) // s.Region shows why it fails
 	var probes map[string]string
 	queries.Go(func() { probes, _ = b.Latency.LatestProbes(ctx, probesWithin) }) // s.Region shows why it fails
+	var settings map[string]regionSettings
+	queries.Go(func() { settings = b.askForSettings(ctx) })
+	queries.Go(func() { b.checkDatabase(ctx, &s) })
 	queries.Wait()
+
 	for i, l := range s.Links {
 		s.Links[i].NotProbed = slo.SkipReason(probes[l.Region])
+		if theirs, isKnown := settings[l.Region]; isKnown {
+			s.Links[i].Settings = theirs.Settings
+			s.Links[i].OneSided = !slices.Contains(theirs.Links, b.RegionName)
+		}
 	}
+	s.Unlinked = b.Region.Peers.Absentees()
 	s.ServedBy = b.Region.Failovers.Lost()[b.RegionName]
 	for _, f := range b.Region.Failovers.Decisions() {
 		s.Failovers = append(s.Failovers, FailoverStatus{
@@ -119,7 +145,27 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 			Since:  time.UnixMilli(f.GetSince()).UTC(),
 		})
 	}
+	s.Differences = s.CompareSettings()
 	return s, nil
+}
+
+// checkDatabase sets LacksDatabase and PendingMigrations. The shards' status reports whatever doesn't respond.
+func (b *Backend) checkDatabase(ctx context.Context, s *Status) {
+	if b.Database != nil {
+		s.PendingMigrations, _ = b.Database.PendingMigrations(ctx)
+		return
+	}
+
+	s.LacksDatabase = slices.ContainsFunc(b.Region.Shards(), func(sh shard.Shard) bool {
+		position, err := sh.StorePosition(ctx)
+		return err == nil && !position.IsUntrimmed && trimsAreReported(ctx, sh)
+	})
+}
+
+// trimsAreReported reports whether a shard's leader is recent enough to say that it has never trimmed content.
+func trimsAreReported(ctx context.Context, sh shard.Shard) bool {
+	b, err := sh.Bootstrap(ctx)
+	return err == nil && b.GetInUse() >= state.VersionMissingContent
 }
 
 func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {

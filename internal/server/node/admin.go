@@ -65,6 +65,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Database:         n.database,
 		Keys:             n.keyring,
 		WAN:              n.dev.WAN,
+		Settings:         n.sharedSettings,
 		Problems:         problemsOf,
 		CheckGate:        status.CheckRestartable,
 		Now:              n.cluster.Time,

@@ -28,6 +28,7 @@ func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 func (n *Node) publishStatus() {
 	sources := n.coreStatus(n.cluster)
 	sources.RestartProblem = n.checkRestart
+	sources.Settings = n.sharedSettings
 	for _, p := range n.parts {
 		if p.status != nil {
 			p.status(&sources)
@@ -44,6 +45,9 @@ func (n *Node) publishStatus() {
 		Zones:    func() []string { return n.storage.Load().zoneNames() },
 	})
 }
+
+// sharedSettings returns the settings in use that nodes must agree on.
+func (n *Node) sharedSettings() map[string]string { return n.inUse.Load().Shared() }
 
 // coreStatus returns what a node reports before its parts have started.
 func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {

@@ -154,5 +154,17 @@ func (s zonedStorage) Problems(ctx context.Context) (all []admin.StorageProblem)
 		add(stored, effectsOnStoredRooms[place.Kind])
 		add(declared.zones, "Until then, this region cannot hold the zone's rooms")
 	}
+
+	for _, zone := range stored {
+		p := admin.StorageProblem{
+			Zone:    zone.GetName(),
+			Setting: "zones",
+			Why:     "zones does not define it",
+			Effect:  "This region has stored its rooms, which are read-only until you define it and reload the nodes",
+		}
+		if s.node.inUse.Load().Zones[p.Zone] == nil && !slices.Contains(all, p) {
+			all = append(all, p)
+		}
+	}
 	return all
 }

@@ -148,6 +148,9 @@ func (r *run) checkStatus(ctx context.Context) (all []Violation) {
 		if err != nil {
 			all = append(all, Violation{Promise: workFinishes, Case: "request fails", Detail: err.Error()})
 		}
+		s.Differences = slices.DeleteFunc(s.Differences, func(d admin.Difference) bool {
+			return d.Setting == "auth.accounts.registration_only" // a run changes it behind the configuration's back
+		})
 		for _, p := range status.Problems(&s) {
 			detail := fmt.Sprintf("in %s: %s: %s", region.Name, p.Where, p.What)
 			all = append(all, Violation{Promise: workFinishes, Case: "status has a problem", Detail: detail})

@@ -90,6 +90,7 @@ type Node struct {
 	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
 	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
 	RecentCrashes       uint32                 `protobuf:"varint,4202,opt,name=recent_crashes,json=recentCrashes,proto3" json:"recent_crashes,omitempty"`
+	Settings            map[string]string      `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // see config.Config.Shared; absent from earlier versions
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -304,6 +305,13 @@ func (x *Node) GetRecentCrashes() uint32 {
 		return x.RecentCrashes
 	}
 	return 0
+}
+
+func (x *Node) GetSettings() map[string]string {
+	if x != nil {
+		return x.Settings
+	}
+	return nil
 }
 
 // PacketLoss is what the node has recently lost of the packets that it sent to a node or a region.
@@ -1540,7 +1548,8 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xbe\t\n" +
+	"\vTellRequest\"\xbe\n" +
+	"\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1570,7 +1579,11 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\vmemory_live\x18\xe8  \x01(\x04R\n" +
 	"memoryLive\x12\"\n" +
 	"\fmemory_limit\x18\xe9  \x01(\x04R\vmemoryLimit\x12&\n" +
-	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashesB\x10\n" +
+	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x12A\n" +
+	"\bsettings\x18\xfe! \x03(\v2$.parley.report.v1.Node.SettingsEntryR\bsettings\x1a;\n" +
+	"\rSettingsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
 	"\x0e_has_send_hook\"S\n" +
 	"\n" +
 	"PacketLoss\x12\x0e\n" +
@@ -1688,7 +1701,7 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
@@ -1709,7 +1722,8 @@ var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*Export)(nil),              // 16: parley.report.v1.Export
 	(*Format)(nil),              // 17: parley.report.v1.Format
 	(*Backlog)(nil),             // 18: parley.report.v1.Backlog
-	nil,                         // 19: parley.report.v1.RotationPart.CountsEntry
+	nil,                         // 19: parley.report.v1.Node.SettingsEntry
+	nil,                         // 20: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	15, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
@@ -1723,22 +1737,23 @@ var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	3,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
 	2,  // 9: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
 	2,  // 10: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
-	4,  // 11: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	5,  // 12: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	19, // 13: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	10, // 14: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	12, // 15: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	17, // 16: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	18, // 17: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	16, // 18: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	18, // 19: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 20: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 21: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	21, // [21:22] is the sub-list for method output_type
-	20, // [20:21] is the sub-list for method input_type
-	20, // [20:20] is the sub-list for extension type_name
-	20, // [20:20] is the sub-list for extension extendee
-	0,  // [0:20] is the sub-list for field type_name
+	19, // 11: parley.report.v1.Node.settings:type_name -> parley.report.v1.Node.SettingsEntry
+	4,  // 12: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	5,  // 13: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	20, // 14: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	10, // 15: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	12, // 16: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	17, // 17: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	18, // 18: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	16, // 19: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	18, // 20: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 21: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 22: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	22, // [22:23] is the sub-list for method output_type
+	21, // [21:22] is the sub-list for method input_type
+	21, // [21:21] is the sub-list for extension type_name
+	21, // [21:21] is the sub-list for extension extendee
+	0,  // [0:21] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1753,7 +1768,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   20,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
