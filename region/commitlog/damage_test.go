@@ -1,6 +1,7 @@
 package commitlog
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -207,6 +208,30 @@ func TestVoterWhoseReadsFailLetsOthersLeadForAWhile(t *testing.T) {
 
 		isFailing.Store(false)
 		eventually(t, "the voter recovers", func() bool { return n1.shard.CheckFitness() == nil })
+		v.holds(v.lead("n1").Reader)
+	})
+}
+
+func TestFilesWithoutDataMayBeDeleted(t *testing.T) {
+	withVoters(t, func(t *testing.T, v *voters) {
+		v.say(3)
+		for _, pattern := range []string{"*.log", "OPTIONS-*"} {
+			for _, name := range damagetest.Glob(t, filepath.Join(v.dir, "*", "shard-0", "state", pattern)) {
+				require.NoError(t, os.Remove(name))
+			}
+		}
+
+		backup, err := v.lead("n1").Copy()
+		require.NoError(t, err)
+		content, err := io.ReadAll(backup)
+		require.NoError(t, errors.Join(err, backup.Close()))
+		require.NoError(t, state.Inspect(bytes.NewReader(content), t.TempDir(), "us-east", func(r state.Reader) error {
+			v.holds(r)
+			return nil
+		}))
+
+		v.stop("n1")
+		v.start("n1")
 		v.holds(v.lead("n1").Reader)
 	})
 }

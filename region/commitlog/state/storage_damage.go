@@ -101,7 +101,7 @@ func (d *damageLog) failsWrites(err error) bool {
 }
 
 // watchedFiles reports the failed reads of tables that Pebble doesn't count as corruption: those of a file that was
-// truncated while it was open, and I/O errors.
+// truncated while it was open, and I/O errors. It also lets a checkpoint do without files that hold no data.
 type watchedFiles struct {
 	vfs.FS
 	damage *damageLog
@@ -110,11 +110,18 @@ type watchedFiles struct {
 // Open implements vfs.FS.
 func (w watchedFiles) Open(name string, opts ...vfs.OpenOption) (vfs.File, error) {
 	file, err := w.FS.Open(name, opts...)
+	if errors.Is(err, fs.ErrNotExist) && isDispensable(w.PathBase(name)) {
+		return vfs.NewMemFile(nil), nil
+	}
 	if err != nil || !isTable(name) {
 		return file, err
 	}
 	return watchedTable{file, name, w.damage}, nil
 }
+
+// isDispensable reports whether the state is whole without a file. Pebble's write-ahead log is disabled, so its files
+// are empty, and each start writes the options again.
+func isDispensable(name string) bool { return strings.HasSuffix(name, ".log") || isOptions(name) }
 
 // Unwrap implements vfs.FS.
 func (w watchedFiles) Unwrap() vfs.FS { return w.FS }
