@@ -1,11 +1,8 @@
 package commitlog
 
 import (
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -18,74 +15,9 @@ import (
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
-// A voter that finds damage in its files stops for good, because the other voters have the same data. It deletes
-// nothing, in case they turn out to be damaged too. A shard's only voter continues for as long as it can apply entries.
-
-// damageFile is a file in the log's folder with a damageRecord. A start doesn't read all of the state, so without this
-// file a restart would forget the damage.
-const damageFile = "damaged"
-
-// damageRecord is the content of damageFile.
-type damageRecord struct {
-	File    string `json:"file"` // relative to the log's folder
-	Problem string `json:"problem"`
-	// IsOnlyVoter means that the voter may start. It then checks Files again.
-	IsOnlyVoter bool     `json:"only_voter"`
-	Files       []string `json:"files"` // File, and the damaged files that were found earlier
-}
-
-func (r damageRecord) write(dir string) error {
-	data, err := json.Marshal(r)
-	if err != nil {
-		return err
-	}
-	return writeFile(filepath.Join(dir, damageFile), append(data, '\n'))
-}
-
-// readDamageRecord returns the damage that was recorded for the log in a folder, or nil.
-func readDamageRecord(dir string) (*damageRecord, error) {
-	data, err := os.ReadFile(filepath.Join(dir, damageFile))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-
-	r := &damageRecord{}
-	if err := json.Unmarshal(data, r); err != nil {
-		r = &damageRecord{File: damageFile, Problem: err.Error()}
-	}
-	return r, nil
-}
-
-// checkDamageRecord returns the damage that keeps this voter out of service. If there is no other voter, it sets
-// suspectFiles instead.
-func (cfg *Config) checkDamageRecord() error {
-	r, err := readDamageRecord(cfg.Dir)
-	switch {
-	case r == nil:
-		return err
-	case !Exists(cfg.Dir): // the file has outlived its log
-		return os.Remove(filepath.Join(cfg.Dir, damageFile))
-	case r.IsOnlyVoter || cfg.Peers == nil:
-		for _, file := range r.Files {
-			cfg.suspectFiles = append(cfg.suspectFiles, filepath.Join(cfg.Dir, file))
-		}
-		return nil
-	}
-	return &disk.DamageError{File: filepath.Join(cfg.Dir, r.File), Err: errors.New(r.Problem)}
-}
-
-// forgiveDamage lets a voter start despite recorded damage, after a recovery has made it the only voter.
-func forgiveDamage(dir string) error {
-	r, err := readDamageRecord(dir)
-	if r == nil {
-		return err
-	}
-	r.IsOnlyVoter = true
-	return r.write(dir)
-}
+// A voter that finds damage in its files stops, because the other voters have the same data, and stays out until its
+// files verify: see damage_return.go. It deletes nothing, in case the others turn out to be damaged too. A shard's only
+// voter continues for as long as it can apply entries.
 
 // addRemedy adds what an operator has to do if err is damage to the log in dir.
 func addRemedy(err error, dir string, isOnlyVoter bool) error {
@@ -105,6 +37,8 @@ func addRemedy(err error, dir string, isOnlyVoter bool) error {
 type faults struct {
 	tolerated atomic.Pointer[error] // see Log.Damage
 	failure   atomic.Pointer[error] // see Config.OnFailure
+
+	started [maxShards]atomic.Pointer[Shard] // the shards whose Raft has started, until they are dropped
 
 	recording sync.Mutex // held while damageFile is written
 	recorded  damageRecord
@@ -136,30 +70,6 @@ func (cfg *Config) tolerate(err error) {
 	cfg.Logger.Error("the commit log is damaged: continuing, because this is the region's only voter", "err", err)
 }
 
-// recordDamage writes damageFile, and reports whether anything has changed: either another file is damaged, or the
-// voter must now stop.
-func (cfg *Config) recordDamage(damage *disk.DamageError, isOnlyVoter bool) bool {
-	f := cfg.faults
-	f.recording.Lock()
-	defer f.recording.Unlock()
-	file, _ := filepath.Rel(cfg.Dir, damage.File) // it is in that folder
-	isFinal := f.recorded.File != "" && !f.recorded.IsOnlyVoter
-	if isFinal || (isOnlyVoter && slices.Contains(f.recorded.Files, file)) {
-		return false
-	}
-
-	f.recorded = damageRecord{
-		File:        file,
-		Problem:     damage.Err.Error(),
-		IsOnlyVoter: isOnlyVoter,
-		Files:       append(f.recorded.Files, file),
-	}
-	if err := f.recorded.write(cfg.Dir); err != nil {
-		cfg.Logger.Error("cannot record that the commit log is damaged: a restart would forget it", "err", err)
-	}
-	return true
-}
-
 // damageHandler acts on the damage in one shard's files.
 type damageHandler struct {
 	cfg   *Config
@@ -169,6 +79,7 @@ type damageHandler struct {
 
 // start returns the damage that was found so far, if it keeps the shard from starting.
 func (h *damageHandler) start(s *Shard) error {
+	h.cfg.faults.started[s.number].Store(s)
 	h.shard.Store(s)
 	damage := h.early.Load()
 	if damage == nil {

@@ -16,9 +16,18 @@ import (
 
 // openState opens the state of the shard in dir.
 func (cfg Config) openState(dir string) (*state.State, error) {
+	c, err := cfg.stateConfig(dir)
+	if err != nil {
+		return nil, err
+	}
+	return state.Open(c)
+}
+
+// stateConfig returns the configuration for the state of the shard in dir.
+func (cfg Config) stateConfig(dir string) (state.Config, error) {
 	mark, err := readMark(vfs.Default, filepath.Join(dir, "snapshots"))
 	if err != nil && disk.DamageOf(err) == nil { // openSnapshots reports damage, and salvage needs the state despite it
-		return nil, err
+		return state.Config{}, err
 	}
 
 	c := state.Config{
@@ -42,7 +51,7 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 		c.ObserveFlush = func(err error) { cfg.disk.ReportAttempt(dir+" state", err) }
 	}
 
-	return state.Open(c)
+	return c, nil
 }
 
 func (cfg Config) openRaft(dir string) (*raftlog.ReopeningLog, error) {

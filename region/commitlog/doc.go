@@ -17,7 +17,8 @@
 //   - Open refuses a log if a part of it is missing or outdated: such a log could assign sequence numbers twice. A
 //     sparse log, which holds only some shards, opens without a shard that it lost, and gets it back without a vote.
 //   - Damaged data is never applied, sent to a voter, returned by a read or copied for a backup. A voter that finds
-//     damage stays out of service, unless it is the only one: see damage.go and salvage.go.
+//     damage stops, unless it is the only one: see damage.go and salvage.go. It returns only if all its files verify
+//     and it has lost no entry or term: see damage_return.go.
 //   - A shard whose disks were all replaced by an earlier copy refuses all commands, once a reader presents a position
 //     that the shard has lost: see state/replica_rollback.go.
 //   - AddShard and DropShard survive a crash: a partly added or partly deleted shard is never opened. Readers of a

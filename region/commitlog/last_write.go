@@ -1,6 +1,7 @@
 package commitlog
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"path/filepath"
@@ -29,7 +30,7 @@ func (l *Log) LastWrite() (latest int64, err error) {
 
 // ReadLastWrite is Log.LastWrite for a log that is not open.
 func ReadLastWrite(cfg Config) (latest int64, err error) {
-	l, err := openWith(cfg, func(l *Log) error {
+	l, err := openWith(context.Background(), cfg, func(l *Log) error {
 		for i := range maxShards {
 			dir := filepath.Join(cfg.Dir, shardDir(i))
 			if !hasShardFiles(dir) {

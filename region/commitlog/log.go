@@ -209,11 +209,11 @@ func (cfg *Config) setDefaults() {
 
 // Open opens a region's log. If the folder has none, it bootstraps one with all shards.
 func Open(ctx context.Context, cfg Config) (*Log, error) {
-	return openWith(cfg, func(l *Log) error { return l.open(ctx) })
+	return openWith(ctx, cfg, func(l *Log) error { return l.open(ctx) })
 }
 
 // openWith locks the folder of a log, and calls open to fill the Log.
-func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
+func openWith(ctx context.Context, cfg Config, open func(*Log) error) (_ *Log, err error) {
 	defer func() { err = addRemedy(disk.Explain(cfg.Dir, err), cfg.Dir, cfg.Peers == nil) }()
 	if err := event.CheckRegion(cfg.Region); err != nil {
 		return nil, err
@@ -250,7 +250,7 @@ func openWith(cfg Config, open func(*Log) error) (_ *Log, err error) {
 		return nil, errors.Join(fmt.Errorf("%s: a recovery was interrupted: finish it with parley serve --recover, "+
 			"or empty the directory if the region is running without this node", cfg.Dir), err, l.Close())
 	}
-	if err := l.cfg.checkDamageRecord(); err != nil {
+	if err := l.cfg.checkDamageRecord(ctx); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
 
@@ -390,6 +390,7 @@ func (l *Log) Close() error {
 		closing.Go(func() { errs[i] = s.close() })
 	}
 	closing.Wait()
+	l.cfg.recordFinalProgress()
 	l.cfg.memory.Close()
 
 	return errors.Join(append(errs, l.cfg.disk.Close(), l.lock.Close())...)

@@ -84,8 +84,8 @@ func checkShardNumber(number, shards int) error {
 
 // CreateSparse creates a log without shards in a directory that has no log, for a node that joins a region whose log
 // has the identity id and a number of shards. It does not contact other voters.
-func CreateSparse(_ context.Context, cfg Config, id LogID, shards int) (*Log, error) {
-	return openWith(cfg, func(l *Log) error {
+func CreateSparse(ctx context.Context, cfg Config, id LogID, shards int) (*Log, error) {
+	return openWith(ctx, cfg, func(l *Log) error {
 		if Exists(cfg.Dir) {
 			return fmt.Errorf("%s already contains a commit log", cfg.Dir)
 		}
@@ -326,6 +326,7 @@ func (l *Log) forget(number int) error {
 
 // deleteFiles deletes the directory of a shard that is neither listed nor open.
 func (l *Log) deleteFiles(number int) error {
+	l.cfg.faults.started[number].Store(nil)
 	dir := filepath.Join(l.cfg.Dir, shardDir(number))
 	if _, err := os.Lstat(dir); errors.Is(err, fs.ErrNotExist) {
 		return nil

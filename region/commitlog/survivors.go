@@ -2,6 +2,7 @@ package commitlog
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,6 +14,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/parley-chat/parley/internal/util/atomicfile"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // survivorsDir is the directory in a log's directory into which an operator copies the data of other voters before a
@@ -44,6 +47,18 @@ type candidate struct {
 
 // lastIndex returns the last entry that the copy has in its state or its log.
 func (c *candidate) lastIndex() uint64 { return max(c.applied, c.last.Index) }
+
+// setMeta fills in what the copy's state says, and checks that it belongs to the given shard.
+func (c *candidate) setMeta(meta *logpb.Meta, number int) error {
+	b := meta.GetBootstrap()
+	if b != nil && int(b.GetShard()) != number {
+		return fmt.Errorf("found shard %d, want shard %d", b.GetShard(), number)
+	}
+	c.id = IDOf(b)
+	c.shards = int(b.GetShards())
+	c.applied = meta.GetApplied()
+	return nil
+}
 
 // bestCandidate returns the copy of a shard that loses the least, or nil if there is none.
 func bestCandidate(all []*candidate) (*candidate, error) {
@@ -244,6 +259,22 @@ func checkMovable(from, to string) error {
 	return os.Remove(to)
 }
 
+// verify is inspect for a copy that may be damaged, and reads all its files. Despite damage, it fills in what the state
+// says if that can be opened.
+func (cfg Config) verify(ctx context.Context, c *candidate, number int) error {
+	dir := filepath.Join(cfg.Dir, c.dir)
+	stateConfig, err := cfg.stateConfig(dir)
+	if err != nil {
+		return err
+	}
+
+	meta, err := state.Verify(ctx, stateConfig)
+	if err := cmp.Or(c.setMeta(meta, number), err, checkRaftExists(dir)); err != nil {
+		return err
+	}
+	return cfg.inspect(c, number)
+}
+
 // inspect fills in a candidate from its files, and checks that the files belong to the given shard.
 func (cfg Config) inspect(c *candidate, number int) (err error) {
 	dir := filepath.Join(cfg.Dir, c.dir)
@@ -271,13 +302,9 @@ func (cfg Config) inspect(c *candidate, number int) (err error) {
 	if err != nil {
 		return err
 	}
-	b := meta.GetBootstrap()
-	if b != nil && int(b.GetShard()) != number {
-		return fmt.Errorf("found shard %d, want shard %d", b.GetShard(), number)
+	if err := c.setMeta(meta, number); err != nil {
+		return err
 	}
-	c.id = IDOf(b)
-	c.shards = int(b.GetShards())
-	c.applied = meta.GetApplied()
 
 	if mark := snapshots.mark; mark != nil {
 		c.last = Position{Term: mark.Meta.Term, Index: mark.Meta.Index}

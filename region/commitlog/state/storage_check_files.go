@@ -1,6 +1,7 @@
 package state
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -13,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
@@ -40,6 +42,58 @@ func checkBeforeOpen(cfg Config) (*damageLog, error) {
 	return d, nil
 }
 
+// Verify reads all files of a closed state without changing them, starting with cfg.SuspectFiles, and returns the first
+// damage or I/O error. It also returns the state's metadata, unless the state is new or too damaged to open.
+func Verify(ctx context.Context, cfg Config) (meta *logpb.Meta, err error) {
+	if cfg.FS == nil {
+		cfg.FS = vfs.Default
+	}
+	known, err := checkBeforeOpen(cfg)
+	if err != nil {
+		return nil, err
+	}
+	names, err := cfg.FS.List(cfg.Dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	if isNew(names) {
+		return nil, nil
+	}
+
+	db, err := openToCheck(cfg.FS, cfg.Dir)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+	if meta, err = (Reader{r: db}).Meta(); err != nil {
+		return nil, err
+	}
+
+	if err := known.checkTables(); err != nil {
+		return meta, err
+	}
+	return meta, verifyTables(ctx, db, cfg.FS, cfg.Dir)
+}
+
+// verifyTables reads the tables in the manifest. A crash may have left others, which are incomplete.
+func verifyTables(ctx context.Context, db *pebble.DB, files vfs.FS, dir string) error {
+	levels, err := db.SSTables()
+	if err != nil {
+		return err
+	}
+
+	for _, table := range slices.Concat(levels...) {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		name := files.PathJoin(dir, table.BackingSSTNum.String()+tableSuffix)
+		if err := verifyTable(files, name); err != nil {
+			return disk.Damaged(name, err)
+		}
+	}
+	return nil
+}
+
 // checkFiles checks, without changing them, that the files in dir are a state that includes the entries up to
 // minApplied. Opening them for writing would delete the tables that a damaged manifest no longer lists.
 //
@@ -49,8 +103,8 @@ func checkFiles(files vfs.FS, dir string, minApplied uint64) (lost, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if !slices.ContainsFunc(names, isTable) && !slices.ContainsFunc(names, isOptions) && minApplied == 0 {
-		return nil, nil // a new state
+	if isNew(names) && minApplied == 0 {
+		return nil, nil
 	}
 
 	manifest, err := findManifest(files, dir, names)
@@ -61,9 +115,7 @@ func checkFiles(files vfs.FS, dir string, minApplied uint64) (lost, err error) {
 		return nil, err
 	}
 
-	options := readOnlyOptions(files, slog.New(slog.DiscardHandler))
-	options.DisableConsistencyCheck = true // see compareTables
-	db, err := pebble.Open(dir, options)
+	db, err := openToCheck(files, dir)
 	if err != nil {
 		return nil, disk.Damaged(manifest, err)
 	}
@@ -87,6 +139,18 @@ func checkFiles(files vfs.FS, dir string, minApplied uint64) (lost, err error) {
 		err = fmt.Errorf("the state has applied entries up to %d, want %d", meta.GetApplied(), minApplied)
 	}
 	return lost, disk.Damaged(manifest, err)
+}
+
+// isNew reports whether the names in a directory are those of a state that Pebble has yet to create.
+func isNew(names []string) bool {
+	return !slices.ContainsFunc(names, isTable) && !slices.ContainsFunc(names, isOptions)
+}
+
+// openToCheck opens a state for reading, even if a table is missing.
+func openToCheck(files vfs.FS, dir string) (*pebble.DB, error) {
+	options := readOnlyOptions(files, slog.New(slog.DiscardHandler))
+	options.DisableConsistencyCheck = true // see compareTables
+	return pebble.Open(dir, options)
 }
 
 // findManifest returns the path of the current manifest, which the name of an empty marker file selects.
