@@ -35,7 +35,7 @@ func addRemedy(err error, dir string, isOnlyVoter bool) error {
 
 // faults records what is wrong with the files of an open log. All shards share it.
 type faults struct {
-	tolerated atomic.Pointer[error] // see Log.Damage
+	tolerated atomic.Pointer[error] // damage to Raft's files, which lasts until a restart
 	failure   atomic.Pointer[error] // see Config.OnFailure
 
 	started [maxShards]atomic.Pointer[Shard] // the shards whose Raft has started, until they are dropped
@@ -44,8 +44,18 @@ type faults struct {
 	recorded  damageRecord
 }
 
-// Damage returns the data corruption that this voter keeps running with, including the remedy, or nil.
-func (l *Log) Damage() error { return loadError(&l.cfg.faults.tolerated) }
+// Damage returns the data corruption or the failed read that this voter keeps running with, including the remedy, or
+// nil.
+func (l *Log) Damage() error {
+	found := loadError(&l.cfg.faults.tolerated)
+	for _, s := range l.Shards() {
+		alarm := loadError(&s.damage.alarm)
+		if found == nil || disk.DamageOf(alarm) != nil {
+			found = alarm
+		}
+	}
+	return found
+}
 
 // failure returns why this voter is out of service, or nil.
 func (s *Shard) failure() error { return loadError(&s.damage.cfg.faults.failure) }
@@ -67,6 +77,10 @@ func (cfg *Config) fail(err error) {
 // tolerate reports damage to the operator, and leaves the voter running.
 func (cfg *Config) tolerate(err error) {
 	cfg.faults.tolerated.Store(&err)
+	cfg.logTolerated(err)
+}
+
+func (cfg *Config) logTolerated(err error) {
 	cfg.Logger.Error("the commit log is damaged: continuing, because this is the region's only voter", "err", err)
 }
 
@@ -75,6 +89,9 @@ type damageHandler struct {
 	cfg   *Config
 	shard atomic.Pointer[Shard]            // nil until Raft has started, and so knows the voters
 	early atomic.Pointer[disk.DamageError] // damage found before Raft started
+
+	alarm   atomic.Pointer[error] // see damage_alarm.go; each failure stores a new pointer
+	alarmed chan struct{}         // has a signal after alarm was set
 }
 
 // start returns the damage that was found so far, if it keeps the shard from starting.
@@ -105,8 +122,8 @@ func (h *damageHandler) observe(err error) {
 	case !errors.Is(err, syscall.EIO) && !state.IsReadError(err):
 	case !s.isOnlyVoter():
 		s.disk.ReportAttempt(s.dir+" read", err)
-	case h.cfg.faults.tolerated.Load() == nil:
-		h.cfg.tolerate(disk.Explain(h.cfg.Dir, err))
+	default:
+		h.raiseAlarm(fmt.Errorf("%w. This alert ends once the file verifies", disk.Explain(h.cfg.Dir, err)))
 	}
 }
 
@@ -119,6 +136,9 @@ func (h *damageHandler) report(damage *disk.DamageError) {
 	case s.stopped.Err() != nil: // the shard is closed, so its files may have been removed
 	case !s.isOnlyVoter():
 		h.stop(damage)
+	case isStateFile(damage.File):
+		h.raiseAlarm(addRemedy(damage, h.cfg.Dir, true))
+		h.cfg.recordDamage(damage, true)
 	case h.cfg.recordDamage(damage, true):
 		h.cfg.tolerate(addRemedy(damage, h.cfg.Dir, true))
 	}

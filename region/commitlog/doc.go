@@ -51,8 +51,8 @@
 //
 // # Ownership
 //
-// A Log owns its folder. Each shard has goroutines that watch the leadership and the voters, one that writes the
-// leader's entries, and Raft's own goroutines. The caller of Append proposes its command, and Raft's goroutine that
+// A Log owns its folder. Each shard has goroutines that watch the leadership, the voters and its alarm, one that writes
+// the leader's entries, and Raft's own goroutines. The caller of Append proposes its command, and Raft's goroutine that
 // applies the entry returns the result. Each Leader has a goroutine that fails its remaining requests when it ends.
 // Close ends them all.
 //

@@ -118,7 +118,7 @@ func (s *Shard) release() { s.closing.RUnlock() }
 func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, error) {
 	dir := filepath.Join(cfg.Dir, shardDir(number))
 	cfg.Logger = cfg.Logger.With("shard", number)
-	cfg.damage = &damageHandler{cfg: &cfg}
+	cfg.damage = &damageHandler{cfg: &cfg, alarmed: make(chan struct{}, 1)}
 
 	if !cfg.rebootstrap {
 		if err := checkRaftExists(dir); err != nil {
@@ -198,6 +198,7 @@ func openShard(ctx context.Context, cfg Config, number, shards int) (*Shard, err
 	}
 	s.running.Go(s.watchLeadership)
 	s.running.Go(s.stepDownWhileUnfit)
+	s.running.Go(s.recheckAfterAlarms)
 	s.running.Go(func() { s.watchVoters(cfg.LeaderTimeout()) })
 	s.running.Go(func() { s.truncateBySize(cfg.TrailingEntries) })
 	return s, nil

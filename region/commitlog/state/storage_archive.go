@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"syscall"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
@@ -168,6 +169,9 @@ func (a *Archive) explain(name string, err error) error {
 	isRemoved := errors.Is(err, os.ErrNotExist) // the copy was removed with its shard
 	if isRemoved || !isTable(name) {
 		return err
+	}
+	if errors.Is(err, syscall.EIO) {
+		return a.blame(readError{err, name})
 	}
 	return a.blame(disk.Damaged(a.fs.PathJoin(a.dir, name), err))
 }

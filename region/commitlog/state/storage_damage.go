@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -47,12 +48,18 @@ type damageLog struct {
 	observe   func(error) // may be nil
 	table     atomic.Pointer[disk.DamageError]
 	isStalled atomic.Bool // writes wait for a flush or a compaction
+
+	mu       sync.Mutex      // also held to change table
+	suspects map[string]bool // the tables whose reads have failed, until Recheck has verified them
+	failures uint64          // counts those reads
 }
 
 // record reports the error of a read, and returns it.
 func (d *damageLog) record(err error) error {
 	if damage := disk.DamageOf(err); damage != nil && isTable(damage.File) {
-		d.table.CompareAndSwap(nil, damage)
+		d.suspect(damage.File, damage)
+	} else if failed, ok := errors.AsType[readError](err); ok {
+		d.suspect(failed.table, nil)
 	}
 	if err != nil && d.observe != nil {
 		d.observe(err)
@@ -142,11 +149,14 @@ func (t watchedTable) ReadAt(p []byte, offset int64) (int, error) {
 	if errors.Is(err, io.EOF) {
 		err = disk.Damaged(t.name, errTruncated)
 	}
-	return n, t.damage.recordAndWait(readError{err})
+	return n, t.damage.recordAndWait(readError{err, t.name})
 }
 
-// readError is the error of a watchedTable.
-type readError struct{ error }
+// readError is the error from reading a table.
+type readError struct {
+	error
+	table string
+}
 
 // Unwrap returns the cause.
 func (e readError) Unwrap() error { return e.error }
@@ -160,6 +170,8 @@ func isTable(name string) bool { return strings.HasSuffix(name, tableSuffix) }
 func (s *State) blameOriginal(err error) error {
 	if damage := disk.DamageOf(err); damage != nil {
 		err = &disk.DamageError{File: s.fs.PathJoin(s.dir, s.fs.PathBase(damage.File)), Err: damage.Err}
+	} else if failed, ok := errors.AsType[readError](err); ok {
+		err = readError{failed.error, s.fs.PathJoin(s.dir, s.fs.PathBase(failed.table))}
 	}
 	return s.damage.record(err)
 }
