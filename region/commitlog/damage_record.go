@@ -89,11 +89,17 @@ func (cfg *Config) checkDamageRecord(ctx context.Context) error {
 }
 
 // forgiveDamage lets a voter start despite recorded damage, after a recovery has made it the only voter.
-func forgiveDamage(dir string) error {
+// It adds the damaged files that the recovery has found.
+func forgiveDamage(dir string, found []string) error {
 	r, err := readDamageRecord(dir)
-	if r == nil {
+	if err != nil || (r == nil && len(found) == 0) {
 		return err
 	}
+	if r == nil {
+		r = &damageRecord{File: found[0]}
+	}
+
+	r.Files = append(r.Files, found...)
 	r.IsOnlyVoter = true
 	return r.write(dir)
 }

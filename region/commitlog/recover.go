@@ -31,6 +31,11 @@ type recovery struct {
 	// the same place.
 	Sources  []string
 	FormerID LogID // for shards that have no copy
+
+	// These paths are relative to the log's directory.
+	Kept         []string // damaged copies that are not among the Sources, and have yet to be moved into KeptIn
+	KeptIn       string   // a folder that MovedAside lists
+	DamagedFiles []string // of the Sources, once they are in place
 }
 
 // Recover restarts a log with this node as its only voter, from the node's own data or, if backup is not nil, from a
@@ -39,7 +44,8 @@ type recovery struct {
 // If the log is sparse, or its directory has a survivorsDir, Recover instead takes the most complete copy of each shard
 // from the node's own data, the survivors' and the backup. It returns a *MissingShardsError if a shard has none, unless
 // Config.AllowEmptyShards is set. The recovered log holds all shards. If the shards were placed, Recover returns an
-// *OmittedVotersError while it lacks the data of a voter that is not lost, even if it has only a backup.
+// *OmittedVotersError while it lacks the data of a voter that is not lost, even if it has only a backup. An intact
+// copy goes before any damaged one: see survivors_damaged.go.
 //
 // The log gets a new bootstrap and origin, because the lost voters may have assigned numbers that are unknown here. No
 // other node of the region may run. Recover calls confirm before it ends, to check once more that no other node is
@@ -69,7 +75,7 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 		return err
 	}
 	if r == nil {
-		if r, err = cfg.planRecovery(backup); err != nil {
+		if r, err = cfg.planRecovery(ctx, backup); err != nil {
 			return err
 		}
 		if err := r.write(cfg.Dir); err != nil {
@@ -114,7 +120,7 @@ func Recover(ctx context.Context, cfg Config, backup fs.FS, confirm func() error
 	if err := writeOwner(cfg, false); err != nil {
 		return err
 	}
-	if err := forgiveDamage(cfg.Dir); err != nil {
+	if err := forgiveDamage(cfg.Dir, r.DamagedFiles); err != nil {
 		return err
 	}
 
@@ -157,9 +163,9 @@ func (r *recovery) write(dir string) error {
 }
 
 // planRecovery determines how to recover the log. It does not change an existing log.
-func (cfg Config) planRecovery(backup fs.FS) (*recovery, error) {
+func (cfg Config) planRecovery(ctx context.Context, backup fs.FS) (*recovery, error) {
 	if hasScatteredShards(cfg.Dir) {
-		return cfg.planGathering(backup)
+		return cfg.planGathering(ctx, backup)
 	}
 
 	hasLog, err := cfg.hasLog()

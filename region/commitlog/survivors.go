@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
@@ -16,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/atomicfile"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/internal/disk"
 )
 
 // survivorsDir is the directory in a log's directory into which an operator copies the data of other voters before a
@@ -43,6 +45,10 @@ type candidate struct {
 	applied  uint64   // the state includes the entries up to this one, which are all committed
 	last     Position // of the last entry, committed or not; an old backup has no term
 	term     uint64   // Raft's current term
+
+	damage        *disk.DamageError // nil if the copy is intact
+	had           Position          // of a damaged copy's last entry, which may be lost; see unknownEnd
+	isSalvageable bool              // only Raft's files are damaged
 }
 
 // lastIndex returns the last entry that the copy has in its state or its log.
@@ -60,8 +66,15 @@ func (c *candidate) setMeta(meta *logpb.Meta, number int) error {
 	return nil
 }
 
-// bestCandidate returns the copy of a shard that loses the least, or nil if there is none.
+// usable leaves out the copies whose state can't be opened, or hasn't received any of the shard.
+func usable(all []*candidate) []*candidate {
+	return slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool { return c.id.FirstOrigin == "" })
+}
+
+// bestCandidate returns the copy of a shard that loses the least, or nil if there is none. It returns a copy with a
+// damaged state only if there is no other.
 func bestCandidate(all []*candidate) (*candidate, error) {
+	all = usable(all)
 	if len(all) == 0 {
 		return nil, nil
 	}
@@ -74,9 +87,10 @@ func bestCandidate(all []*candidate) (*candidate, error) {
 				first.dir, c.dir)
 		}
 	}
-	all = slices.DeleteFunc(slices.Clone(all), func(c *candidate) bool {
-		return c.id.FirstOrigin != first.id.FirstOrigin
-	})
+	all = slices.DeleteFunc(all, func(c *candidate) bool { return c.id.FirstOrigin != first.id.FirstOrigin })
+	if intact := slices.DeleteFunc(slices.Clone(all), (*candidate).hasDamagedState); len(intact) > 0 {
+		all = intact
+	}
 
 	// By Raft's rule, the greatest last position has every committed entry that any of the logs has.
 	best := slices.MaxFunc(all, func(a, b *candidate) int {
@@ -84,6 +98,12 @@ func bestCandidate(all []*candidate) (*candidate, error) {
 	})
 	for _, c := range all { // a backup or a snapshot has committed entries that no log accounts for
 		if c.id == best.id && c.applied > best.lastIndex() {
+			best = c
+		}
+	}
+	for _, c := range all {
+		isAsComplete := c.id == best.id && c.last == best.last && c.lastIndex() == best.lastIndex()
+		if isAsComplete && best.isDamaged() && !c.isDamaged() {
 			best = c
 		}
 	}
@@ -97,23 +117,23 @@ func hasScatteredShards(dir string) bool {
 }
 
 // planGathering chooses the best copy of each shard among this voter's, the survivors' and the backup's.
-func (cfg Config) planGathering(backup fs.FS) (_ *recovery, err error) {
+func (cfg Config) planGathering(ctx context.Context, backup fs.FS) (_ *recovery, err error) {
 	defer func() {
 		if err != nil {
 			err = errors.Join(err, os.RemoveAll(filepath.Join(cfg.Dir, restoreFolder)))
 		}
 	}()
 
-	candidates, err := cfg.findCandidates(backup)
+	candidates, err := cfg.findCandidates(ctx, backup)
 	if err != nil {
 		return nil, err
 	}
-	all := slices.Concat(candidates[:]...)
+	all := usable(slices.Concat(candidates[:]...))
 	if len(all) == 0 {
 		return nil, fmt.Errorf("%s contains no shard: want a former voter's data or a backup", cfg.Dir)
 	}
 
-	r := &recovery{}
+	r := &recovery{KeptIn: "damaged-" + time.Now().UTC().Format(asideTime)}
 	shards := all[0].shards
 	for _, c := range all {
 		if c.shards != shards {
@@ -138,6 +158,7 @@ func (cfg Config) planGathering(backup fs.FS) (_ *recovery, err error) {
 			cfg.Logger.Info("chose the most complete copy of a shard", "shard", number, "from", best.dir,
 				"is_backup", best.isBackup, "last_entry", best.lastIndex(), "copies", len(candidates[number]))
 		}
+		cfg.planDamaged(r, number, best, candidates[number])
 		r.Sources = append(r.Sources, best.dir)
 		r.Terms = append(r.Terms, best.term+1)
 	}
@@ -156,7 +177,7 @@ func (cfg Config) planGathering(backup fs.FS) (_ *recovery, err error) {
 
 // findCandidates returns the copies of each shard by its number: this voter's, the survivors', and the backup's, which
 // it restores into restoreFolder.
-func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, err error) {
+func (cfg Config) findCandidates(ctx context.Context, backup fs.FS) (found [maxShards][]*candidate, err error) {
 	if err := os.RemoveAll(filepath.Join(cfg.Dir, restoreFolder)); err != nil {
 		return found, err
 	}
@@ -180,7 +201,7 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 	for _, log := range logs {
 		m, err := readManifest(filepath.Join(cfg.Dir, log))
 		if err != nil {
-			return found, err
+			return found, fmt.Errorf("%w: copy it again, or remove it", err)
 		}
 		for number := range maxShards {
 			c := &candidate{dir: filepath.Join(log, shardDir(number)), isBackup: log == restoreFolder}
@@ -189,12 +210,13 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 				(m != nil && !slices.Contains(m.Held, number)) { // what is left of a dropped shard may be half deleted
 				continue
 			}
-			if !c.isBackup && !hasShardFiles(dir) {
-				cfg.Logger.Warn("ignoring a copy of a shard whose files are missing", "shard", number, "from", c.dir)
-				continue
-			}
 
-			if err := cfg.inspect(c, number); err != nil {
+			if c.isBackup {
+				err = cfg.inspect(c, number)
+			} else {
+				err = cfg.assess(ctx, c, number)
+			}
+			if err != nil {
 				return found, fmt.Errorf("%s: %w: copy it again, or remove it to recover without it", dir, err)
 			}
 			if c.isBackup {
@@ -204,9 +226,7 @@ func (cfg Config) findCandidates(backup fs.FS) (found [maxShards][]*candidate, e
 				}
 			}
 
-			if c.id.FirstOrigin != "" { // otherwise the voter had not received any of the shard
-				found[number] = append(found[number], c)
-			}
+			found[number] = append(found[number], c)
 		}
 	}
 	return found, nil
@@ -331,6 +351,10 @@ func (cfg Config) inspect(c *candidate, number int) (err error) {
 // gather moves the chosen copy of each shard into place, after which the log holds all shards. It continues an
 // interrupted call.
 func (r *recovery) gather(dir string) error {
+	if err := r.keepDamaged(dir); err != nil {
+		return err
+	}
+
 	for number, source := range r.Sources {
 		from, to := filepath.Join(dir, source), filepath.Join(dir, shardDir(number))
 		if _, err := os.Stat(from); err == nil && from != to {

@@ -131,7 +131,7 @@ func TestRecoveryTakesTheBestCopyOfEachShard(t *testing.T) {
 	t.Parallel()
 	s := newScattered(t)
 	s.cfg.setDefaults()
-	r, err := s.cfg.planRecovery(s.backup)
+	r, err := s.cfg.planRecovery(t.Context(), s.backup)
 	require.NoError(t, err)
 	require.NoError(t, r.write(s.cfg.Dir))
 	for number, source := range r.Sources[:2] { // as if it had crashed after two shards
@@ -200,7 +200,7 @@ func TestRecoveryPrefersABackupToADeposedLeader(t *testing.T) {
 		return made, made.Size, nil
 	})
 	require.NoError(t, err)
-	r, err := cfg.planRecovery(os.DirFS(backup))
+	r, err := cfg.planRecovery(t.Context(), os.DirFS(backup))
 	require.NoError(t, err)
 	require.Equal(t, []string{filepath.Join(restoreFolder, shardDir(0))}, r.Sources)
 }
