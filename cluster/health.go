@@ -59,6 +59,12 @@ func (c *Cluster) CheckDiskResponds() error {
 	return nil
 }
 
+// IsOnlyVoter reports whether this node holds all shards, and no other node has a vote in any.
+func (c *Cluster) IsOnlyVoter() bool {
+	log := c.currentLog()
+	return log != nil && log.IsOnlyVoter()
+}
+
 // Damage returns the data corruption that this voter has detected but keeps running with, or nil.
 func (c *Cluster) Damage() error {
 	if log := c.currentLog(); log != nil {

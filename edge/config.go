@@ -161,6 +161,9 @@ type Config struct {
 	// CheckDisk returns an error while this node's disk hangs. The node then sends its clients away, because any of
 	// their requests could get stuck. It must not block, and may be nil.
 	CheckDisk func() error
+	// IsIrreplaceable reports whether no other node or region can serve this node's users while its commit log is
+	// unavailable. The node then keeps its clients connected. It must not block. Nil means false.
+	IsIrreplaceable func() bool
 	// Now is the node's clock; nil means time.Now.
 	Now func() time.Time
 	// QueueDelays returns how long messages now wait in this node, for their response and for their delivery. It is

@@ -22,6 +22,8 @@ const (
 // cutOff is a period in which this node cannot reach the leader of a shard that is not known to be lost, or in which
 // its region waits for a recovery after a rollback. The node has no clients then: they could neither send nor receive,
 // but would appear to be online, and no revocation would reach them. A hung disk also causes a cutOff.
+//
+// If the clients have nowhere else to go, the node only refuses new ones: see cutOffIfIrreplaceable.
 type cutOff struct {
 	limits.Outage
 
@@ -29,9 +31,18 @@ type cutOff struct {
 	err    error  // for operators
 }
 
+func newCutOff(reason string, err error) *cutOff {
+	return &cutOff{Outage: limits.Outage{Since: time.Now()}, reason: reason, err: err}
+}
+
 // cutOffFromLeader begins a cutOff for the first shard whose leader has become unreachable.
 func (s *Server) cutOffFromLeader(number int) {
 	err := fmt.Errorf("commit log shard %d has no leader that this node can reach", number)
+	if s.cutOffIfIrreplaceable(cutOffReason, err) {
+		s.log.Warn("shard leader is unreachable: keeping the clients, which no other node can serve", "shard", number)
+		return
+	}
+
 	clients := s.beginCutOff(cutOffReason, err)
 	s.log.Warn("shard leader is unreachable: sending clients to other nodes", "shard", number, "clients", clients)
 }
@@ -43,7 +54,11 @@ func (s *Server) cutOffIfDiskHangs() bool {
 	}
 
 	err := s.cfg.CheckDisk()
-	if err != nil && !s.IsCutOff() {
+	switch {
+	case err == nil, s.IsCutOff():
+	case s.cutOffIfIrreplaceable(hungDiskReason, err):
+		s.log.Warn("the disk is not responding: keeping the clients, which no other node can serve")
+	default:
 		clients := s.beginCutOff(hungDiskReason, err)
 		s.log.Warn("the disk is not responding: sending clients to other nodes", "clients", clients)
 	}
@@ -60,11 +75,21 @@ func (s *Server) cutOffIfRolledBack() bool {
 	return err != nil
 }
 
+// cutOffIfIrreplaceable reports whether only this node can serve its clients. If so, it begins a cutOff in which they
+// stay connected. They miss nothing, because the region commits nothing without this node.
+func (s *Server) cutOffIfIrreplaceable(reason string, err error) bool {
+	if s.cfg.IsIrreplaceable == nil || !s.cfg.IsIrreplaceable() {
+		return false
+	}
+	s.cutOff.Store(newCutOff(reason, err))
+	return true
+}
+
 // beginCutOff sends all clients away at once, and returns their number. Their retry delays spread the load on the other
 // nodes.
 func (s *Server) beginCutOff(reason string, err error) int {
 	s.mu.Lock()
-	s.cutOff.Store(&cutOff{Outage: limits.Outage{Since: time.Now()}, reason: reason, err: err})
+	s.cutOff.Store(newCutOff(reason, err))
 	clients := s.conns.all()
 	s.mu.Unlock()
 

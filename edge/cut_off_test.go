@@ -159,3 +159,29 @@ func TestNodeWhoseDiskHangsHasNoClientsUntilItResponds(t *testing.T) {
 		n.connect("ann")
 	})
 }
+
+func TestIrreplaceableNodeKeepsItsClientsWhileItsDiskHangs(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		var isHung atomic.Bool
+		n := startPipes(t, func(c *Config) {
+			c.Heartbeat = time.Hour
+			c.IsIrreplaceable = func() bool { return true }
+			c.CheckDisk = func() error {
+				if isHung.Load() {
+					return errors.New("the disk is not responding")
+				}
+				return nil
+			}
+		})
+		n.connect("ann")
+
+		isHung.Store(true)
+		time.Sleep(time.Minute) // virtual time
+		require.ErrorContains(t, n.server.Ready(), "the disk is not responding")
+
+		isHung.Store(false)
+		time.Sleep(time.Second) // virtual time
+		require.NoError(t, n.server.Ready())
+		require.Equal(t, 1, n.server.Sessions())
+	})
+}

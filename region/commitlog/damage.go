@@ -165,6 +165,13 @@ func (h *damageHandler) stopAfter(err error) {
 	}
 }
 
+// IsOnlyVoter reports whether this node holds all shards, and no other node has a vote in any. It doesn't wait for the
+// disk.
+func (l *Log) IsOnlyVoter() bool {
+	shards := l.Shards()
+	return len(shards) == l.count && !slices.ContainsFunc(shards, func(s *Shard) bool { return !s.isOnlyVoter() })
+}
+
 // isOnlyVoter reports whether this node is the only one with a vote in the shard.
 func (s *Shard) isOnlyVoter() bool {
 	return hasOnlyVoter(s.raft.GetConfiguration().Configuration(), s.name)

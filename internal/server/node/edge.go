@@ -58,6 +58,8 @@ func edgePart(n *Node) part {
 				TokenClock:   n.cluster.Time,
 				Metrics:      n.metrics.labeled,
 				Logger:       n.log,
+
+				IsIrreplaceable: func() bool { return n.cfg.Standby == "" && n.cluster.IsOnlyVoter() },
 			})
 			return nil
 		},
