@@ -1,54 +1,78 @@
 package cluster
 
 import (
+	"cmp"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/internal/placement"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-// absences records how long each voter in the pool has been missing from gossip. Every node tracks this, so a new
-// leader of shard 0 does not start from zero.
+// maxProbation bounds how long a voter must stay up for its absence to end.
+const maxProbation = time.Minute
+
+// absences records how long each voter in the pool has been out of service. Every node tracks this, so a new leader of
+// shard 0 does not start from zero.
+//
+// A voter that keeps restarting appears in gossip each time. So an absence ends only once the voter has started, and
+// has then stayed up for a probation.
 type absences struct {
-	mu    sync.Mutex
-	since map[string]time.Time
+	replaceAfter time.Duration // see Config
+
+	mu      sync.Mutex
+	byVoter map[string]absence
 }
 
-// update records which voters are present. A node that cannot see a majority of the pool may be cut off itself, and
+// absence is the time from the first to the latest check that found a voter out of service.
+type absence struct {
+	first, latest time.Time
+	isBack        bool // the voter is on probation
+}
+
+// update records which voters are in service. A node that cannot see a majority of the pool may be cut off itself, and
 // forgets all absences. Absent voters that are leaving or have no shards do not count against that majority.
 func (a *absences) update(table *logpb.Placement, present []gossip.Node, now time.Time) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	since := make(map[string]time.Time)
+	next := make(map[string]absence)
 	margin := 0
 	for _, v := range table.GetVoters() {
-		if slices.ContainsFunc(present, func(n gossip.Node) bool { return n.Name == v.GetName() }) {
+		name := v.GetName()
+		known, wasAbsent := a.byVoter[name]
+		if slices.ContainsFunc(present, func(n gossip.Node) bool { return n.Name == name && n.HasStarted() }) {
 			margin++
+			if wasAbsent && now.Sub(known.latest) < min(a.replaceAfter, maxProbation) {
+				known.isBack = true
+				next[name] = known
+			}
 			continue
 		}
 
-		if !v.GetLeaving() && len(table.ShardsOf(v.GetName())) > 0 {
+		if !v.GetLeaving() && len(table.ShardsOf(name)) > 0 {
 			margin--
 		}
-		since[v.GetName()] = now
-		if earlier, found := a.since[v.GetName()]; found {
-			since[v.GetName()] = earlier
-		}
+		next[name] = absence{first: cmp.Or(known.first, now), latest: now}
 	}
 
-	a.since = since
+	a.byVoter = next
 	if margin <= 0 {
-		a.since = nil
+		a.byVoter = nil
 	}
 }
 
-// isLost reports whether a voter has been absent for replaceAfter. If replaceAfter is 0, no voter is ever lost.
-func (a *absences) isLost(name string, replaceAfter time.Duration, now time.Time) bool {
+// health returns the health of a voter whose absence has lasted for replaceAfter, and false for any other. On
+// probation, such a voter neither loses nor gains shards. If replaceAfter is 0, no voter is ever lost.
+func (a *absences) health(name string) (_ placement.Health, isOverdue bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	since, found := a.since[name]
-	return found && replaceAfter > 0 && now.Sub(since) >= replaceAfter
+	known := a.byVoter[name]
+	isOverdue = a.replaceAfter > 0 && known.latest.Sub(known.first) >= a.replaceAfter
+	if isOverdue && !known.isBack {
+		return placement.Lost, true
+	}
+	return placement.Down, isOverdue
 }

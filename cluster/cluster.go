@@ -121,6 +121,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		port:          newPort(cfg.Listener, access, cfg.Logger),
 		opened:        make(chan struct{}),
 		superseded:    make(chan struct{}),
+		absences:      absences{replaceAfter: cfg.ReplaceAfter},
 		moving:        make(chan struct{}, 1),
 		changed:       make(chan struct{}),
 		conns:         make(map[string]*conn),
@@ -152,7 +153,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		cfg.OnStarting(c)
 	}
 	if err := c.open(ctx); err != nil {
-		return nil, errors.Join(err, c.Close())
+		return nil, errors.Join(err, c.Close(), c.announceDamage(err))
 	}
 	return c, nil
 }
@@ -270,7 +271,7 @@ func (c *Cluster) Close() error {
 
 	var errs []error
 	if log := c.currentLog(); log != nil {
-		errs = append(errs, log.CloseForExit())
+		errs = append(errs, log.CloseForExit(), c.announceDamage(log.Failure()))
 	}
 	errs = append(errs, c.cfg.Listener.Close())
 	c.serving.Wait()

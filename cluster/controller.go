@@ -276,11 +276,12 @@ func (p *controller) observeVoters(table *logpb.Placement) map[string]placement.
 	now := time.Now()
 	health := make(map[string]placement.Health)
 	for _, v := range table.GetVoters() {
-		switch name := v.GetName(); {
-		case c.checkVersion(name, p.local.Format().InUse) != nil:
-			if c.absences.isLost(name, c.cfg.ReplaceAfter, now) {
-				health[name] = placement.Lost
-			}
+		name := v.GetName()
+		switch absent, isOverdue := c.absences.health(name); {
+		case isOverdue:
+			health[name] = absent
+		case c.checkVersion(name, p.local.Format().InUse) != nil, c.cfg.Members.IsDamaged(name):
+			health[name] = placement.Down
 		case now.Before(p.shunned[name]):
 			health[name] = placement.LowDisk
 		default:

@@ -69,7 +69,7 @@
 //     Raft.
 //   - After a move, the controller pauses for a quarter of the move's duration, up to a minute.
 //   - A voter's absence counts toward log.replace_after only while a majority of the pool is visible, so that a
-//     minority doesn't replace the rest (absences.go).
+//     minority doesn't replace the rest. A start that fails doesn't end the absence (absences.go).
 //   - The region writes the lowest entry version in the pool, and no shard moves to a binary that can't read it.
 //
 // # Left to others

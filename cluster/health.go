@@ -5,8 +5,10 @@ import (
 	"maps"
 	"time"
 
+	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // Responding returns the other nodes that should be running, and whether each responds. These are the voters, and the
@@ -71,6 +73,14 @@ func (c *Cluster) Damage() error {
 		return log.Damage()
 	}
 	return nil
+}
+
+// announceDamage tells the other nodes if damage is why this voter stops, because they can't ask it afterward.
+func (c *Cluster) announceDamage(cause error) error {
+	if state.DamageOf(cause) == nil {
+		return nil
+	}
+	return c.cfg.Members.UpdateSelf(func(n *gossip.Node) { n.Damaged = true })
 }
 
 // PacketLoss returns the meter of the packets that this node sends to the other nodes of its region.

@@ -3,6 +3,7 @@ package cluster
 import (
 	"bytes"
 	"io"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/cluster/internal/placement"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -112,17 +114,44 @@ func TestVoterIsLost(t *testing.T) {
 		"not while this node is cut off":    {[]string{"ab", "ab", "ab"}, 2 * time.Minute, false},
 		"not right after this node is back": {[]string{"ab", "ab", "abcd"}, 2 * time.Minute, false},
 	} {
-		var a absences
+		a := absences{replaceAfter: c.replaceAfter}
 		now := time.Unix(0, 0)
 		for _, letters := range c.present {
 			var nodes []gossip.Node
 			for name := range strings.SplitSeq(letters, "") {
-				nodes = append(nodes, gossip.Node{Name: name})
+				nodes = append(nodes, gossip.Node{Name: name, Placed: true})
 			}
 			now = now.Add(time.Minute)
 			a.update(table, nodes, now)
 		}
-		require.Equal(t, c.want, a.isLost("e", c.replaceAfter, now), name)
+		health, _ := a.health("e")
+		require.Equal(t, c.want, health == placement.Lost, name)
+	}
+}
+
+func TestVoterThatKeepsRestartingIsLost(t *testing.T) {
+	started := gossip.Node{Name: "c", Placed: true}
+	for name, cycle := range map[string][]gossip.Node{
+		"it never opens its log":  {{Name: "c"}},
+		"it finds damage":         {{Name: "c", Placed: true, Damaged: true}},
+		"it fails after a moment": {started, started, {}},
+	} {
+		a := absences{replaceAfter: 5 * time.Minute}
+		now := time.Unix(0, 0)
+		see := func(nodes ...gossip.Node) (placement.Health, bool) {
+			for _, n := range nodes {
+				now = now.Add(20 * time.Second)
+				a.update(tableOf("abc"), []gossip.Node{{Name: "a", Placed: true}, {Name: "b", Placed: true}, n}, now)
+			}
+			return a.health("c")
+		}
+
+		health, _ := see(slices.Repeat(cycle, 16)...)
+		require.Equal(t, placement.Lost, health, name)
+		health, isOverdue := see(started, started)
+		require.True(t, isOverdue && health == placement.Down, "%s: no shard moves during its probation", name)
+		_, isOverdue = see(started)
+		require.False(t, isOverdue, name)
 	}
 }
 

@@ -127,6 +127,9 @@ func (m *Members) Find(name string) (Node, bool) {
 	return nodes[i], true
 }
 
+// IsDamaged reports whether a node has announced damage, and hasn't started since. It need not be in the list.
+func (m *Members) IsDamaged(name string) bool { return !m.IsFixed() && m.roster.isDamaged(name) }
+
 // UpdateSelf changes the description of this node. It waits until some nodes have received the change, for two
 // seconds at most. The others receive it when they join or at the next full exchange.
 func (m *Members) UpdateSelf(change func(*Node)) error {

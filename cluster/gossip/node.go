@@ -39,7 +39,13 @@ type Node struct {
 	// doesn't supersede the node's log.
 	Follows  int64 `json:"follows,omitempty"`
 	Outlived int64 `json:"outlived,omitempty"`
+	// Damaged means that the node is stopping because a file of its log is damaged.
+	Damaged bool `json:"damaged,omitempty"`
 }
+
+// HasStarted reports whether a voter has gotten past opening its log, and has found no damage since. A node joins
+// gossip before that.
+func (n Node) HasStarted() bool { return (n.Placed || n.FirstOrigin != "") && !n.Damaged }
 
 // Side returns BootstrappedAt of the log that the node belongs to, or 0 if that is unknown.
 func (n Node) Side() int64 { return cmp.Or(n.BootstrappedAt, n.Follows) }

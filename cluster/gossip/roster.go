@@ -26,6 +26,7 @@ type roster struct {
 	others    map[string]Node
 	addresses map[string]string // gossip addresses of the others
 	refused   map[string]string // the reasons by node name, since the last takeRefused
+	damaged   map[string]bool   // see Members.IsDamaged
 }
 
 // newRoster checks the region and the description of this node.
@@ -42,6 +43,7 @@ func newRoster(region string, self Node) (*roster, error) {
 		nameClaim: newNameClaim(self.Name),
 		region:    region, self: self, meta: meta, changed: make(chan struct{}, 1),
 		others: make(map[string]Node), addresses: make(map[string]string), refused: make(map[string]string),
+		damaged: make(map[string]bool),
 	}, nil
 }
 
@@ -69,6 +71,12 @@ func (r *roster) gossipAddresses() map[string]string {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return maps.Clone(r.addresses)
+}
+
+func (r *roster) isDamaged(name string) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.damaged[name]
 }
 
 func (r *roster) selfNode() Node {
@@ -137,6 +145,11 @@ func (r *roster) NotifyUpdate(n *memberlist.Node) {
 		if node.Name != r.self.Name {
 			r.others[node.Name] = node
 			r.addresses[node.Name] = n.Address()
+		}
+		if node.Damaged {
+			r.damaged[node.Name] = true
+		} else if node.HasStarted() {
+			delete(r.damaged, node.Name)
 		}
 	})
 }

@@ -57,6 +57,9 @@ func (l *Log) Damage() error {
 	return found
 }
 
+// Failure returns the error that Config.OnFailure has received, or nil.
+func (l *Log) Failure() error { return loadError(&l.cfg.faults.failure) }
+
 // failure returns why this voter is out of service, or nil.
 func (s *Shard) failure() error { return loadError(&s.damage.cfg.faults.failure) }
 
