@@ -58,6 +58,9 @@ type Node struct {
 	Ring     float64 `json:"ring,omitempty"`    // the share of the region's users that the node owns, up to 1
 	Disk     *Disk   `json:"disk,omitempty"`    // the disk of the log; missing if the node has no log or did not answer
 
+	// Damaged means that the voter has stopped because its commit log is damaged, and hasn't returned.
+	Damaged bool `json:"damaged,omitempty"`
+
 	Search *Search `json:"search,omitempty"` // missing if the node does not index messages
 	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer, or runs an earlier version
 	// FailedNotifications maps each notification channel that is failing on this node to the reason.

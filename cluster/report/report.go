@@ -362,6 +362,7 @@ func (r *Reporter) Region(ctx context.Context) Region {
 	nodes = addUnseenPool(r.addUnseen(nodes, shards, r.members.NodesWithOtherKeys(), unread), table)
 
 	for i := range nodes {
+		nodes[i].Damaged = !nodes[i].Ready && r.members.IsDamaged(nodes[i].Name)
 		if n := &nodes[i]; n.Ready && isOutdated(reports[n.Name], shards) {
 			n.Ready = false
 			n.Why = "it runs an older version that cannot read the commit log now that the upgrade " +

@@ -73,6 +73,10 @@ func (l *problemList) addNode(n report.Node) {
 	if !n.Ready {
 		l.add(n.Name, "not ready: %s", n.Why)
 	}
+	if n.Damaged {
+		l.add(n.Name, `has stopped because its commit log is damaged. Its error names the file: `+
+			`see "Damaged disks" in the manual`)
+	}
 	if n.KeepsRestarting() {
 		l.add(n.Name, "keeps restarting: it has crashed or was killed %d times in %.0f minutes. "+
 			"Check its log, and whether it ran out of memory", n.RecentCrashes, report.CrashWindow.Minutes())
@@ -150,6 +154,9 @@ func (l *problemList) addShard(s *admin.Status, shard report.Shard) {
 	case shard.HasMajority():
 		l.add(where, "no leader: an election is in progress. If it takes more than a few seconds, "+
 			"check the voters' logs and the network between them")
+	case slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Damaged }):
+		l.add(where, unavailable+". Start the voters that are down. If too few can start, "+
+			"recover the region with the data of all voters, including the damaged ones")
 	case s.Placement != nil: // a recovery combines the shards of all voters
 		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, recover the region")
 	case len(shard.MostComplete) > 0:
