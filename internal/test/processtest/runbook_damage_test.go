@@ -1,6 +1,7 @@
 package processtest
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -8,12 +9,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/damagetest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -146,12 +150,62 @@ func TestRunbookReplacesADamagedVoter(t *testing.T) {
 	require.EqualError(t, d.nodes[firstNode].Wait(), "exit status 1")
 	require.Regexp(t, table+" is damaged.* move data_dir .* aside", d.failToStart())
 	d.say("without the first node")
+	status := parley(t, "status", "--admin", fmt.Sprint("http://127.0.0.2:", b.port+1000))
+	require.Regexp(t, firstNode+" +has stopped because its commit log is damaged", status.Out)
 
 	d.run("damaged-voter")
 	until(t, func() string { return d.ask("status", "--gate").Failure() })
 	d.stop(os.Kill, "us-east-2")
 	d.say("with it")
 	d.expect(d.said)
+}
+
+// The first voter is behind, and the others are damaged in different shards.
+func TestRunbookRecoversFromDamagedVoters(t *testing.T) {
+	slowtest.Mark(t, "check-disk")
+	b := openRunbook(t)
+	b.run("init-region")
+	b.run("start-region")
+	d := newDamageRunbook(b)
+	d.stop(os.Interrupt, firstNode)
+	d.say("the first node lacks this", "and this")
+	d.stop(os.Interrupt, "us-east-2", "us-east-3")
+	damagetest.FlipBit.InTable(t, filepath.Join(d.dir, "trial/us-east-2/data/shard-0/state/*.sst"), payment)
+	damagetest.Truncate.AtText(t, filepath.Join(d.dir, "trial/us-east-3/data/shard-1/raft/*.wal"), "")
+
+	for _, step := range []string{
+		"damaged-gather", "damaged-move-aside", "recover-voter", "recover-start-others", "recover-add-voters", "back-up",
+	} {
+		d.run(step)
+	}
+	d.stop(os.Kill, firstNode)
+	d.expect(d.said)
+}
+
+func TestPlacementReplacesADamagedVoterThatKeepsRestarting(t *testing.T) {
+	slowtest.Mark(t, "check-placement")
+	t.Setenv("PARLEY_LOG_REPLACE_AFTER", "10s")
+	all := []int{0, 1, 2, 3}
+	r := diskRegion{newPlacedRegion(t, 4)}
+	r.configure(build(t), all, placedReplicas)
+	r.start(all...)
+	r.awaitBalance(all...)
+	r.stop(3)
+	damagetest.Truncate.AtText(t, filepath.Join(r.dataDir(3), "shard-*", "raft", "wal-meta.db"), "")
+
+	repeatDuring(t, func(ctx context.Context) {
+		out, _ := run(t, build(t), "serve", "--config", r.config(3)).CombinedOutput()
+		assert.Contains(t, string(out), "is damaged")
+		retry.Sleep(ctx, 2*time.Second) // as systemd does
+	}, func() {
+		r.awaitBalance(0, 1, 2)
+		r.awaitOutput(0, "status", "us-east-4 has stopped because its commit log is damaged")
+	})
+
+	r.erase(3)
+	r.start(3)
+	r.awaitBalance(all...)
+	require.NotContains(t, parley(t, "status", "--admin", r.admin(0)).Out, "damaged")
 }
 
 func TestRunbookRepairsTheStateOfTheOnlyVoter(t *testing.T) {
