@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -46,6 +47,9 @@ In CockroachDB, an administrator first adds the regions to the database, using t
 the first region becomes the primary region. In PostgreSQL, each region creates its partitions when it
 first connects, unless --region has already done so.
 
+In PostgreSQL, a migration can't change a table while pg_dump or another long transaction uses it. The
+command then names that session, and retries until it succeeds. It is safe to interrupt.
+
 The command warns if the database may store a zone's rows outside that zone. It checks the zones in
 --config and --zone, and those of the pinned rooms in the database. It also warns if a region has too
 few CockroachDB nodes for its replicas, if the database's statistics may contain message text or other
@@ -82,7 +86,9 @@ content, or if CockroachDB's are missing or empty. Warnings do not affect the ex
 			if err != nil {
 				return err
 			}
-			migrations, err := store.Migrate(cmd.Context(), url, regions)
+			migrations, err := store.MigrateAndReport(cmd.Context(), url, regions, func(why error, in time.Duration) {
+				warnf(cmd, "%v: retrying in %s", why, in.Round(time.Second))
+			})
 			for _, name := range migrations {
 				err = cmp.Or(printf(cmd, "done: %s\n", name), err)
 			}

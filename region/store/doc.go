@@ -18,6 +18,7 @@
 //   - Every operation of a Store has a deadline. If one connection goes silent, all connections are replaced
 //     (connections.go).
 //   - A transaction that a dead node has left open is ended, so that its locks don't stop the next leader (locks.go).
+//   - A schema change gives way to a long transaction, so that reads and writes don't wait for both (schema_locks.go).
 //   - With a keyring, content, names and records are encrypted for their row. A row that can't be decrypted is an
 //     error, and stays as it is. Without the primary key nothing is written, so the log isn't trimmed either.
 //   - After Migrate, the database no longer samples content for its statistics. CheckStatistics reports exceptions.

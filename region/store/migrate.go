@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/stdlib"
@@ -32,6 +33,11 @@ type Regions struct {
 // Migrate updates the tables to this version, and returns the migrations that it has run. It may run concurrently
 // with itself and with nodes of the previous version.
 func Migrate(ctx context.Context, url string, regions Regions) (names []string, err error) {
+	return MigrateAndReport(ctx, url, regions, func(error, time.Duration) {})
+}
+
+// MigrateAndReport is like Migrate, and calls onRetry whenever it has to wait for another transaction.
+func MigrateAndReport(ctx context.Context, url string, regions Regions, onRetry RetryFunc) (names []string, err error) {
 	conn, err := connect(ctx, url)
 	if err != nil {
 		return nil, err
@@ -53,19 +59,25 @@ func Migrate(ctx context.Context, url string, regions Regions) (names []string, 
 
 	db := stdlib.OpenDB(*conn.Config(), stdlib.OptionAfterConnect(prepareMigrations))
 	defer func() { err = errors.Join(err, db.Close()) }()
-	if names, err = run(ctx, db, kind); err != nil {
-		return names, err
-	}
 
-	if kind == cockroach {
-		return names, setRegions(ctx, conn, regions)
-	}
-	for _, region := range regions.Names {
-		if err := kind.addRegion(ctx, conn, region); err != nil {
-			return names, err
+	err = retryWhileBlocked(ctx, conn, onRetry, func() error {
+		applied, err := run(ctx, db, kind)
+		names = append(names, applied...)
+		if err != nil {
+			return err
 		}
-	}
-	return names, removeSamples(ctx, conn)
+
+		if kind == cockroach {
+			return setRegions(ctx, conn, regions)
+		}
+		for _, region := range regions.Names {
+			if err := kind.addRegion(ctx, conn, region); err != nil {
+				return err
+			}
+		}
+		return removeSamples(ctx, conn)
+	})
+	return names, err
 }
 
 // prepareMigrations changes two settings of CockroachDB. With them it creates goose's own table in a transaction, as
@@ -76,8 +88,13 @@ func prepareMigrations(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
+// run applies the pending migrations. It returns the names of those that it has applied, even after an error.
 func run(ctx context.Context, db *sql.DB, kind server) (names []string, err error) {
 	files, err := fs.Sub(migrations, kind.migrations)
+	if err != nil {
+		return nil, err
+	}
+	byVersion, err := migrationNames(files)
 	if err != nil {
 		return nil, err
 	}
@@ -85,20 +102,67 @@ func run(ctx context.Context, db *sql.DB, kind server) (names []string, err erro
 	if err != nil {
 		return nil, err
 	}
-	p, err := goose.NewProvider(goose.DialectPostgres, db, files, goose.WithLocker(locker),
-		goose.WithDisableGlobalRegistry(true))
+
+	options := []goose.ProviderOption{goose.WithLocker(locker), goose.WithDisableGlobalRegistry(true)}
+	if kind == postgres {
+		for version, name := range byVersion {
+			options = append(options, goose.WithGoMigrations(postgresMigration(files, version, name)))
+		}
+		files = nil
+	}
+	p, err := goose.NewProvider(goose.DialectPostgres, db, files, options...)
 	if err != nil {
 		return nil, err
 	}
 
 	results, err := p.Up(ctx)
+	var partial *goose.PartialError
+	if errors.As(err, &partial) {
+		results = partial.Applied
+		err = fmt.Errorf("%s: %w", byVersion[partial.Failed.Source.Version], partial.Err)
+	}
 	for _, r := range results {
-		names = append(names, r.Source.Path)
+		names = append(names, byVersion[r.Source.Version])
 	}
 	if err != nil {
 		return names, fmt.Errorf("store: migrate: %w", err)
 	}
 	return names, nil
+}
+
+// migrationNames returns the names of a folder's migrations, by version.
+func migrationNames(files fs.FS) (map[int64]string, error) {
+	names, err := fs.Glob(files, "*.sql")
+	if err != nil {
+		return nil, err
+	}
+
+	byVersion := make(map[int64]string, len(names))
+	for _, name := range names {
+		version, err := goose.NumericComponent(name)
+		if err != nil {
+			return nil, err
+		}
+		if other, isTaken := byVersion[version]; isTaken {
+			return nil, fmt.Errorf("store: migrations %s and %s have the same version", other, name)
+		}
+		byVersion[version] = name
+	}
+	return byVersion, nil
+}
+
+// postgresMigration returns a migration that runs a whole file with a lock timeout. That takes a transaction, so it
+// ignores goose's annotations.
+func postgresMigration(files fs.FS, version int64, name string) *goose.Migration {
+	up := func(ctx context.Context, tx *sql.Tx) error {
+		statements, err := fs.ReadFile(files, name)
+		if err != nil {
+			return err
+		}
+		_, err = tx.ExecContext(ctx, withLockTimeout(string(statements)))
+		return err
+	}
+	return goose.NewGoMigration(version, &goose.GoFunc{RunTx: up}, nil)
 }
 
 // regionsOf returns the regions of a CockroachDB database. It reads the catalog, because SHOW REGIONS needs

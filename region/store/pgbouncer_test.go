@@ -22,6 +22,11 @@ func TestPgBouncerInTransactionMode(t *testing.T) {
 	t.Run("outlasts a dead leader", func(t *testing.T) {
 		testDeadLeader(t, server.PgBouncer(t, migratedDatabase(t)), option, "last words")
 	})
+	t.Run("gives way to a dump", func(t *testing.T) {
+		t.Parallel()
+		url := migratedDatabase(t)
+		testBlockedMigration(t, url, server.PgBouncer(t, url)+option)
+	})
 	t.Run("names the missing option", func(t *testing.T) {
 		url := server.PgBouncer(t, server.Database(t))
 		_, err := Migrate(t.Context(), url, Regions{})

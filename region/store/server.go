@@ -123,6 +123,16 @@ func partitionsOf(ctx context.Context, conn *pgx.Conn) ([]string, error) {
 	return pgx.CollectRows(rows, pgx.RowTo[string])
 }
 
+// createPartitionSQL creates a partition (1) of a table (2) for a region (3), in the table's tablespace. Unlike CREATE
+// TABLE ... PARTITION OF, it needs no lock that conflicts with reads, writes or pg_dump. The lock that it does need
+// comes first, so that nodes take turns.
+const createPartitionSQL = `
+LOCK ONLY %[2]s IN SHARE UPDATE EXCLUSIVE MODE;
+SELECT set_config('default_tablespace', spcname, true) FROM pg_catalog.pg_tablespace
+WHERE oid = (SELECT reltablespace FROM pg_catalog.pg_class WHERE oid = '%[2]s'::regclass);
+CREATE TABLE %[1]s (LIKE %[2]s INCLUDING ALL EXCLUDING INDEXES);
+ALTER TABLE %[2]s ATTACH PARTITION %[1]s FOR VALUES IN ('%[3]s');`
+
 // addRegion creates missing partitions for a region in PostgreSQL. In CockroachDB an administrator adds regions: if
 // the region is missing, the error says how.
 func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) error {
@@ -149,11 +159,9 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 			continue
 		}
 
-		// A region's name cannot contain quotes.
-		create := fmt.Sprintf("CREATE TABLE IF NOT EXISTS %s PARTITION OF %s FOR VALUES IN ('%s');",
-			partition, table, region)
-		_, err := conn.Exec(ctx, create+stopSampling(table, partition)) // in one transaction
-		if hasCode(err, duplicateTable) || hasCode(err, uniqueViolation) {
+		create := fmt.Sprintf(createPartitionSQL, partition, table, region) // a region's name cannot contain quotes
+		_, err := conn.Exec(ctx, withLockTimeout(create+stopSampling(table, partition)))
+		if hasCode(err, duplicateTable) {
 			continue // another node has created it
 		}
 		if err != nil {
@@ -167,9 +175,9 @@ func (s server) addRegion(ctx context.Context, conn *pgx.Conn, region string) er
 // SQLSTATE codes.
 const (
 	featureNotSupported   = "0A000"
-	uniqueViolation       = "23505"
 	readOnlyTransaction   = "25006"
 	undefinedStatement    = "26000"
+	deadlockDetected      = "40P01"
 	insufficientPrivilege = "42501"
 	lockNotAvailable      = "55P03"
 	undefinedColumn       = "42703"

@@ -40,7 +40,7 @@ func removeSamples(ctx context.Context, conn *pgx.Conn) error {
 			WHERE attname = ANY ($2) AND attstattarget IS DISTINCT FROM 0)`,
 			table, contentColumns[table]).Scan(&isSampled)
 		if err == nil && isSampled {
-			_, err = conn.Exec(ctx, stopSampling(table, table))
+			_, err = conn.Exec(ctx, withLockTimeout(stopSampling(table, table)))
 		}
 		if err != nil {
 			return fmt.Errorf("store: turn off statistics for the content of %s: %w", table, err)
@@ -63,9 +63,9 @@ func deleteSamples(ctx context.Context, conn *pgx.Conn, table string) error {
 	}
 
 	for _, c := range columns {
-		_, err := conn.Exec(ctx, fmt.Sprintf("SET LOCAL lock_timeout = '2s'; ALTER TABLE %s ALTER COLUMN %s TYPE %s",
-			table, c.Name, c.Type))
-		if hasCode(err, lockNotAvailable) {
+		change := fmt.Sprintf("ALTER TABLE %s ALTER COLUMN %s TYPE %s", table, c.Name, c.Type)
+		_, err := conn.Exec(ctx, withLockTimeout(change))
+		if isBlocked(err) {
 			return nil
 		}
 		if err != nil && !hasCode(err, featureNotSupported) {

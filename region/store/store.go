@@ -281,7 +281,7 @@ func (s *Store) prepare(ctx context.Context) (map[string]string, error) {
 		return nil, err
 	}
 	if err := kind.addRegion(ctx, conn.Conn(), s.cfg.Region); err != nil {
-		return nil, explainSchema(err)
+		return nil, explainSchema(explainBlocked(ctx, conn.Conn(), err))
 	}
 	if queries, err = kind.queries(); err != nil {
 		return nil, err
