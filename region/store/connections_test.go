@@ -191,3 +191,16 @@ func TestNewConnectionsReadThePasswordFile(t *testing.T) {
 	defer conn.Release()
 	require.Equal(t, "new", conn.Conn().Config().Password)
 }
+
+func TestConnectionLimitNamesTheSettings(t *testing.T) {
+	t.Parallel()
+	url := storetest.Database(t)
+	role := rows(t, url, "SELECT current_database()::text")[0]
+	rows(t, url, "CREATE ROLE "+role+" LOGIN CONNECTION LIMIT 0")
+	url += "&user=" + role
+
+	_, err := openReader(t, url, 0).position(t.Context(), 0)
+	require.ErrorContains(t, err, "max_connections")
+	_, err = Migrate(t.Context(), url, Regions{})
+	require.ErrorContains(t, err, "max_connections")
+}

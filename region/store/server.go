@@ -37,7 +37,7 @@ func connect(ctx context.Context, url string) (*pgx.Conn, error) {
 
 	conn, err := pgx.ConnectConfig(ctx, cfg.ConnConfig)
 	if err != nil {
-		return nil, fmt.Errorf("store: %w", err)
+		return nil, fmt.Errorf("store: %w", explainConnectionLimit(err))
 	}
 	return conn, nil
 }
@@ -179,6 +179,7 @@ const (
 	undefinedStatement    = "26000"
 	deadlockDetected      = "40P01"
 	insufficientPrivilege = "42501"
+	tooManyConnections    = "53300"
 	lockNotAvailable      = "55P03"
 	undefinedColumn       = "42703"
 	undefinedTable        = "42P01"

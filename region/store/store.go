@@ -199,7 +199,7 @@ func (s *Store) query(ctx context.Context, operation operationFunc) error {
 	defer s.slow.track(s.slowAfter())()
 
 	_, err := s.breaker.Execute(func() (struct{}, error) { return struct{}{}, s.runWithHints(ctx, operation) })
-	err = explainPooler(err)
+	err = explainConnectionLimit(explainPooler(err))
 	if err != nil && errors.Is(context.Cause(ctx), errTimeout) {
 		err = fmt.Errorf("%w within %s: %w", errTimeout, s.cfg.Timeout, err)
 	}
@@ -244,6 +244,15 @@ func explainSchema(err error) error {
 func explainPooler(err error) error {
 	if hasCode(err, undefinedStatement) || hasCode(err, duplicateStatement) {
 		return fmt.Errorf("with PgBouncer, add default_query_exec_mode=cache_describe to the database's URL: %w", err)
+	}
+	return err
+}
+
+// explainConnectionLimit adds the remedy to an error about a server that accepts no more connections.
+func explainConnectionLimit(err error) error {
+	if hasCode(err, tooManyConnections) {
+		return fmt.Errorf("the database has too many connections: raise its limit (usually max_connections), "+
+			"or lower pool_max_conns in the nodes' store.url: %w", err)
 	}
 	return err
 }
