@@ -5,6 +5,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -54,11 +55,44 @@ func TestRunbookRestoresTheDatabase(t *testing.T) {
 	b.run("back-up-database")
 	eve.say(room.ID, "after it")
 	written("before the backup", "after it")
+	requireStops := func(marker, why string) {
+		t.Helper()
+		out, err := b.shell(b.commands(marker)).CombinedOutput() // without set -e, as in a terminal
+		require.Error(t, err, "%s", out)
+		require.Contains(t, string(out), why)
+	}
+	administer := func(statement string) []string { return history(t, as("postgres", "postgres"), statement) }
+	const canLogIn = "SELECT rolcanlogin::text FROM pg_roles WHERE rolname = 'parley'"
+
+	b.run("set-database-aside")
+	administer("ALTER ROLE reporting RENAME TO forgotten")
+	requireStops("restore-database", `role "reporting" does not exist`)
+	require.Equal(t, []string{"false"}, administer(canLogIn))
+	requireStops("drop-damaged-database", "still catching up")
+	administer("ALTER ROLE forgotten RENAME TO reporting")
+	administer("DROP DATABASE parley")
 	b.run("restore-database")
+
+	requireStops("set-database-aside", "use another name")
+	requireStops("restore-database", "already exists")
+	require.Equal(t, []string{"true"}, administer(canLogIn))
 	eve.say(room.ID, "after the restore")
 	written("before the backup", "after it", "after the restore")
 	require.Equal(t, []string{"ann", "ben"}, history(t, as("reporting", "parley"), "SELECT name FROM users WHERE name IN ('ann', 'ben') ORDER BY name"))
 	require.Equal(t, []string{"parley"}, history(t, database, "SELECT pg_get_userbyid(datdba)::text FROM pg_database WHERE datname = 'parley'"))
+
+	history(t, database, "INSERT INTO older (region, shard, conv, done, missing) VALUES ('sa-east', 0, gen_random_uuid(), '', 1)")
+	until(t, func() string {
+		out, err := b.shell(b.commands("drop-damaged-database")).CombinedOutput()
+		require.Error(t, err, "%s", out)
+		if !strings.Contains(string(out), "Messages are missing") {
+			return string(out)
+		}
+		return ""
+	})
+	history(t, database, "UPDATE older SET accepted = true WHERE missing > 0")
+	b.run("drop-damaged-database")
+	require.Empty(t, administer("SELECT datname::text FROM pg_database WHERE datname = 'parley_damaged'"))
 
 	b.run("drop-region-rows")
 	require.Equal(t, []string{"ann"}, history(t, database, "SELECT name FROM users WHERE name IN ('ann', 'ben')"))
