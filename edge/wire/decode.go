@@ -126,11 +126,13 @@ func (r *reader) positive(name string) uint64 {
 // number reads a count or a time. It returns 0 if the field is missing.
 func (r *reader) number(name string) int64 { return r.integer(name, 0, MaxInt, 0) }
 
+// boolean reads a boolean, which may be quoted: a node of an earlier release doesn't know the type of a newer query
+// parameter, and relays it to the user's home as a string.
 func (r *reader) boolean(name string) bool {
 	switch string(r.opt(name)) {
-	case "true":
+	case "true", `"true"`:
 		return true
-	case "false", "": // or absent
+	case "false", `"false"`, "": // or absent
 		return false
 	}
 	r.fail(name, CodeBadRequest, "want true or false")

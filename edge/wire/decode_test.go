@@ -271,3 +271,21 @@ func TestErrorsMatchByCode(t *testing.T) {
 	require.True(t, (&Error{Code: CodeUnavailable}).Retryable())
 	require.False(t, (&Error{Code: CodeConflict}).Retryable())
 }
+
+// A node of an earlier release relays the query parameters that it doesn't know as strings.
+func TestQuotedBooleansAreAccepted(t *testing.T) {
+	decode := func(value string) (ClientFrame, error) {
+		return DecodeClient([]byte(`{"t":"history","id":1,"conv":"` + convText + `","current":` + value + `}`))
+	}
+	for _, value := range []string{"true", "false"} {
+		want, err := decode(value)
+		require.NoError(t, err)
+		got, err := decode(`"` + value + `"`)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+	}
+	for _, value := range []string{`""`, `"1"`, `"yes"`} {
+		_, err := decode(value)
+		require.ErrorContains(t, err, "current: want true or false")
+	}
+}
