@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -59,4 +60,22 @@ func TestShardsAreFinalizedTogether(t *testing.T) {
 			require.Equal(t, c.want, after, name)
 		})
 	}
+}
+
+func TestOlderBinaryCannotBecomeAVoterAfterFinalizing(t *testing.T) {
+	t.Parallel()
+	r := startNodes(t, "a")
+	_, err := r.all["a"].FinalizeUpgrade(r.ctx)
+	require.NoError(t, err)
+
+	r.start("b")
+	require.NoError(t, r.found["b"].UpdateSelf(func(n *gossip.Node) { n.MaxEntryVersion = state.Version - 1 }))
+	require.NoError(t, retry.Until(r.ctx, func() (bool, error) {
+		n, _ := r.found["a"].Find("b")
+		return n.MaxEntryVersion == state.Version-1, nil
+	}))
+
+	_, err = r.all["a"].AddVoter(r.ctx, "b")
+	require.ErrorContains(t, err, "node b runs an older version (test): upgrade it first")
+	r.vote("a", "a")
 }

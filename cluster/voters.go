@@ -241,6 +241,11 @@ func (s *service) changeVoters(
 		return s.remove(ctx, local.Number(), local, l, remove)
 	}
 
+	for _, other := range s.cluster.LocalShards() { // all of them, because only some may be finalized yet
+		if err := s.cluster.checkVersion(add, other.Format().InUse); err != nil {
+			return err
+		}
+	}
 	if err := s.cluster.checkVoter(ctx, add); err != nil {
 		return err
 	}
