@@ -288,4 +288,7 @@ const (
 const (
 	// VersionRoster is the first version that records which regions exist, and which were removed: see admin_roster.go.
 	VersionRoster = 9
+	// versionRestoredExpiries is the first version in which a restore deletes the trimmed events that have expired in
+	// the database.
+	versionRestoredExpiries = 9
 )
