@@ -2,6 +2,7 @@ package store
 
 import (
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,6 +55,54 @@ func TestExpiredMessagesLeaveTheDatabaseAlsoAfterARecovery(t *testing.T) {
 		old, err := us.ShardOf(room).Conversation(t.Context(), room)
 		require.NoError(t, err)
 		require.EqualValues(t, 30, old.RetentionDays)
+	})
+}
+
+func TestRecoveryBringsBackNoBlankMessages(t *testing.T) {
+	t.Parallel()
+	storetest.Each(t, func(t *testing.T, url string) {
+		near, _ := migrate(t, url)
+		us, backup := newTestRegion(t, near, url), filepath.Join(t.TempDir(), "backup")
+		st := us.open()
+		room := us.room("ann", "ben")
+		var expired []event.ID
+		for range firstExpiryRows + 1 {
+			expired = append(expired, us.say(room, "ann", "trimmed in the backup"))
+		}
+		whole := us.say(room, "ann", "whole in the backup, as the last message")
+		us.written(st)
+		end, err := us.ShardOf(room).LastRow(t.Context())
+		require.NoError(t, err)
+		us.do(room, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: end, Before: event.MaxTS}})
+		us.save(backup)
+
+		edit := func(id event.ID, text string) event.ID {
+			return us.do(room, &logpb.Command{PostEvent: &logpb.Event{
+				Conv: room[:], From: "ann", Key: "edit" + text, Kind: event.KindEdit, Text: text,
+				RefOrigin: id.Origin, RefSeq: id.Seq,
+			}})
+		}
+		later := us.say(room, "ann", "after the backup")
+		expired = append(expired, later, edit(later, "edited"))
+		us.do(room, &logpb.Command{SetRetention: &logpb.Retention{Conv: room[:], Days: 30}})
+		us.passDays(room, 31)
+		recent := us.say(room, "ann", "recent")
+		emptyEdit := edit(recent, "")
+		us.written(st)
+		require.NoError(t, st.Close())
+
+		us.restore(backup)
+		st = us.open()
+		defer func() { require.NoError(t, st.Close()) }()
+		us.written(st)
+		for _, id := range append([]event.ID{whole, recent, emptyEdit}, expired...) {
+			e, err := us.ShardOf(room).Event(t.Context(), room, id)
+			require.NoError(t, err)
+			require.Equal(t, slices.Contains(expired, id), e.IsDeleted(), id)
+		}
+		view, err := us.ShardOf(room).View(t.Context(), room, "ben")
+		require.NoError(t, err)
+		require.Equal(t, 2, view.Unread.Messages)
 	})
 }
 

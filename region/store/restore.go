@@ -258,6 +258,10 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 		}
 	}
 
+	if err := w.restoreExpiries(ctx, c.id, own); err != nil {
+		return events, err
+	}
+
 	err = w.restoreReturn(ctx, c.id, heads)
 	if err != nil && !isBadData(err) {
 		return events, err

@@ -39,6 +39,10 @@ func (w *writer) restoreEvents(
 			return events, cmp.Or(err, damage)
 		}
 
+		if err := w.s.markDeletedEdits(ctx, conv, page); err != nil {
+			return events, err
+		}
+
 		var items []*logpb.ReplicationItem
 		for _, e := range page {
 			if lacks(own, e.ID()) {
@@ -120,12 +124,66 @@ func (s *Store) decodeEvent(e storedEvent, before event.Cursor) error {
 		return badDataError{err}
 	}
 
+	if hasLostContent(e.Event) {
+		*e.Event = *e.Emptied()
+	}
+
 	isByServer := e.Kind == event.KindJoin || (e.ChangesRoom() && e.Key == e.ID().String())
 	if isByServer && len(e.Basis) == 0 { // with a basis, Before is stored in the database
 		e.Before = slices.Clone(before)
 	}
 	if err := cmp.Or(e.damage, e.Check()); err != nil {
 		return badDataError{fmt.Errorf("event %s: %w", e.ID(), err)}
+	}
+	return nil
+}
+
+// hasLostContent reports whether an event from the database was deleted or has expired. Its row has no mark for that,
+// and no later event announces an expiry. For edits, see markDeletedEdits.
+func hasLostContent(e *event.Event) bool {
+	needsContent := e.Kind == event.KindMessage || e.Kind == event.KindReaction || e.IsCall()
+	return needsContent && !e.HasContent() && e.Forwarded == ""
+}
+
+// markDeletedEdits marks a page's empty edits as deleted if their message has lost its content too. The others are
+// empty on purpose, for example to remove the text beside a file.
+func (s *Store) markDeletedEdits(ctx context.Context, conv event.Conv, page []storedEvent) error {
+	edits := make(map[event.ID][]*event.Event) // by message
+	var origins []string
+	var seqs []int64
+	for _, e := range page {
+		if e.Kind != event.KindEdit || e.HasContent() || e.sealed != nil {
+			continue
+		}
+		if edits[e.Ref] == nil {
+			origins = append(origins, e.Ref.Origin)
+			seqs = append(seqs, int64(e.Ref.Seq))
+		}
+		edits[e.Ref] = append(edits[e.Ref], e.Event)
+	}
+	if len(edits) == 0 {
+		return nil
+	}
+
+	type message struct {
+		Origin                     string
+		Seq                        uint64
+		Text                       string
+		Raw, Data, Details, Sealed []byte
+	}
+	messages, err := queryPage(ctx, s, "read", pgx.RowToStructByPos[message], conv, origins, seqs)
+	if err != nil {
+		return err
+	}
+
+	for _, m := range messages {
+		_, other, damage := decodeDetails(m.Details)
+		if damage != nil || len(m.Text)+len(m.Raw)+len(m.Data)+len(m.Sealed)+len(other.Files) > 0 {
+			continue
+		}
+		for _, e := range edits[event.ID{Origin: m.Origin, Seq: m.Seq}] {
+			*e = *e.Emptied()
+		}
 	}
 	return nil
 }

@@ -25,6 +25,10 @@ func (s *Store) OlderPage(ctx context.Context, view *state.View, limit int) (pag
 		return page, err
 	}
 
+	if err := s.markDeletedEdits(ctx, view.ID, stored); err != nil {
+		return page, err
+	}
+
 	page.More = len(stored) == limit
 	size := 0
 	var damage error

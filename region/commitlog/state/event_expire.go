@@ -185,6 +185,21 @@ func (r Reader) expiring(installation *logpb.Retention, id event.Conv) (Expiring
 	return Expiring{Conv: id, Before: before, IsDue: isDue, Older: c.historyStart}, cmp.Or(err, reportsErr)
 }
 
+// ExpiryStart returns the cursor after which the events of a conversation may yet expire. It covers all events if the
+// shard has never had a retention policy.
+func (r Reader) ExpiryStart(id event.Conv) (event.Cursor, error) {
+	c, err := r.conversation(id)
+	if err != nil || c == nil {
+		return nil, err
+	}
+
+	installation, err := r.retention(nil)
+	if err != nil || installation == nil {
+		return c.heads, err
+	}
+	return c.expired.Max(c.historyStart), nil
+}
+
 // countMessagesBefore returns a lower bound on the number of messages that predate before. It counts in conv or, if
 // conv is empty, in all conversations that use the installation's policy.
 func (r Reader) countMessagesBefore(conv []byte, before int64) (count uint64, err error) {

@@ -288,3 +288,23 @@ func TestInvalidPoliciesAreRefused(t *testing.T) {
 		require.Equal(t, BadRequest, aa.try(&logpb.Command{SetRetention: x}), x.String())
 	}
 }
+
+func TestRestoreDeletesATrimmedMessageThatExpiredInTheDatabase(t *testing.T) {
+	for _, version := range []uint32{versionRestoredExpiries - 1, versionRestoredExpiries} {
+		aa := newRetentionRegions(t, "aa").at("aa")
+		aa.version, aa.meta.Version = version, version
+		room := aa.room("a0")
+		id := aa.say(room, "a0", "old")
+		aa.say(room, "a0", "last")
+		trim := &logpb.TrimContent{Upto: uint64(len(aa.live)), Before: event.MaxTS}
+		aa.apply(&logpb.Entry{Commands: []*logpb.Command{{TrimContent: trim}}})
+		e, err := aa.Event(room, id)
+		require.NoError(t, err)
+
+		items := []*logpb.ReplicationItem{{Event: logpb.FromEvent(e.Emptied())}}
+		aa.apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Database: true, Items: items}})
+		e, err = aa.Event(room, id)
+		require.NoError(t, err)
+		require.Equal(t, version >= versionRestoredExpiries, e.IsDeleted(), version)
+	}
+}

@@ -34,8 +34,43 @@ func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error)
 		if refusal, err := t.writeItems(t.s.region, batch); refusal != nil || err != nil {
 			return Result{Refusal: refusal}, err
 		}
+		if err := t.restoreExpiries(batch.GetItems()); err != nil {
+			return Result{}, err
+		}
 		return Result{}, t.forwardHeads(t.s.region, batch.GetItems())
 	}
+}
+
+// restoreExpiries deletes the trimmed events whose content is gone from the database too. They would otherwise be blank
+// and unread until the retention hold ends. An event that still has its content waits for that, as the policy may have
+// been a mistake.
+func (t *txn) restoreExpiries(items []*logpb.ReplicationItem) error {
+	if t.version < versionRestoredExpiries {
+		return nil
+	}
+
+	for _, item := range items {
+		e, err := item.GetEvent().Event()
+		if err != nil || !e.IsDeleted() {
+			continue // writeItems has refused invalid events, so an error means another kind of item
+		}
+		own, err := t.Event(e.Conv, e.ID())
+		if err != nil {
+			return err
+		}
+		if own == nil || !own.Stored {
+			continue
+		}
+
+		c, err := t.loadConversation(e.Conv)
+		if err == nil && c != nil {
+			err = t.deleteEvent(c, e.ID())
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // enforceRestoredBans undoes the grants that conflict with restored restrictions in the items' conversations.
