@@ -42,6 +42,8 @@ type peer struct {
 
 	onIncident func(slo.Incident, time.Duration) (ended func()) // may be nil
 
+	failures readFailures // of the shards that this node leads
+
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
 	own       *region.Region       // this region; nil before follow
