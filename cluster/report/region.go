@@ -69,6 +69,7 @@ type Node struct {
 	SignInProblem       string            `json:"sign_in_problem,omitempty"`     // why nobody can sign in at the node
 	FilesProblem        string            `json:"files_problem,omitempty"`       // why it can't write to its file storage
 	RestartProblem      string            `json:"restart_problem,omitempty"`     // why a restart would fail
+	StuckLinks          map[string]string `json:"stuck_links,omitempty"`         // the error, by region
 	GossipProblems      []string          `json:"gossip_problems,omitempty"`
 	NodeLoss            []PacketLoss      `json:"node_loss,omitempty"` // to the region's other nodes
 	LinkLoss            []PacketLoss      `json:"link_loss,omitempty"` // to other regions
@@ -180,6 +181,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.CertificateProblem = answer.GetCertificateProblem()
 	n.RestartProblem = answer.GetRestartProblem()
 	n.GossipProblems = answer.GetGossipProblems()
+	n.StuckLinks = answer.GetStuckLinks()
 	n.NodeLoss = decodeLoss(answer.GetNodeLoss())
 	n.LinkLoss = decodeLoss(answer.GetLinkLoss())
 	n.RecentCrashes = int(answer.GetRecentCrashes())

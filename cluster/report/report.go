@@ -61,6 +61,8 @@ type Sources struct {
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
 	// a database.
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
+	// StuckLinks returns the errors that keep the node from reading other regions, by region. It may be nil.
+	StuckLinks func() map[string]error
 	// Exports returns each export target's backlog for a shard that this node leads. It may be nil.
 	Exports func(ctx context.Context, shard int) []export.Backlog
 	// Search returns the status of the search indexes on this node, if there are any. It may be nil.
@@ -179,6 +181,9 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	}
 	if sources.RecentCrashes != nil {
 		n.RecentCrashes = uint32(sources.RecentCrashes())
+	}
+	if sources.StuckLinks != nil {
+		n.StuckLinks = encodeStuckLinks(sources.StuckLinks())
 	}
 	if sources.Misrouted != nil {
 		n.Misrouted = encodeMisrouted(sources.Misrouted())

@@ -20,6 +20,7 @@
 //   - If any region has read an event from a lost region, the event reaches all other regions with a replica.
 //   - A pinned room is sent only to regions that it lists, and that name its zone in their request: see zones.go.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
+//   - A reader that keeps failing although the region responds is reported with its error: see stuck.go.
 //   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
 //     was quiet (pace.go). A detour has one hop, and TLS and certificate checks remain end to end. Traffic returns when
 //     the link has been good for a while. With many links, several that break at once may take longer. So

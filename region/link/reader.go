@@ -80,6 +80,7 @@ func (r *reader) read(ctx context.Context) {
 	r.lastUp = time.Now()
 	r.hasWarned = false
 	defer r.markRestored()
+	defer r.peer.failures.reset(r.shard) // the next leader reports its own failures
 	r.lookahead = &lookahead{ctx: ctx}
 	defer r.lookahead.running.Wait()
 
@@ -124,6 +125,7 @@ func (r *reader) read(ctx context.Context) {
 		}
 		wait := delays.NextBackOff()
 		r.logFailure(wasUp, err, wait)
+		r.noteFailure(wasUp, err)
 		r.markDown()
 		waiting, release := bindCall(ctx, route.replaced)
 		retry.Sleep(waiting, wait)
@@ -155,6 +157,28 @@ func (r *reader) logFailure(wasUp bool, err error, retry time.Duration) {
 		return
 	}
 	r.log.Debug("link lost: reconnecting", "err", err, "retry", retry)
+}
+
+// noteFailure counts a failed attempt toward the link being stuck, unless an outage or congestion explains it.
+func (r *reader) noteFailure(wasUp bool, err error) {
+	isUnavailable := errors.Is(err, errSilent) || errors.Is(r.peer.fromStatus(err), shard.ErrUnavailable)
+	if isUnavailable && (!wasUp || r.peer.conn.pace.isCongested()) {
+		r.peer.failures.reset(r.shard)
+		return
+	}
+
+	why := errors.New(status.Convert(err).Message())
+	isNewlyStuck := r.peer.failures.add(r.shard, why, time.Now())
+	if isNewlyStuck && wasUp { // otherwise, logFailure has reported it
+		r.log.Warn("link is stuck: retrying", "err", why)
+	}
+}
+
+// noteProgress records that the link isn't stuck. Only the reader that moves the position can tell.
+func (r *reader) noteProgress() {
+	if r.ahead == nil && r.lost == "" {
+		r.peer.failures.reset(r.shard)
+	}
 }
 
 // markDown begins an incident once the link has been down for longer than an election in the other region takes. A
@@ -246,6 +270,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 			return nil
 		}
 		if rows.GetUpto() == rows.GetAfter() {
+			r.noteProgress()
 			continue
 		}
 
@@ -254,6 +279,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 		if err := r.replicate(ctx, rows); err != nil {
 			return err
 		}
+		r.noteProgress()
 		if slices.ContainsFunc(rows.GetItems(), (*logpb.ReplicationItem).GetReconcile) {
 			return nil
 		}
@@ -413,10 +439,15 @@ func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *s
 
 func (r *reader) writeFetched(ctx context.Context, rows *linkpb.Rows, items []*logpb.ReplicationItem) error {
 	refusal, err := r.writeItems(ctx, rows, rows.GetAfter(), items)
-	if err == nil && refusal != nil {
+	if err != nil {
+		return err
+	}
+	if refusal != nil {
 		return refusal
 	}
-	return err
+
+	r.noteProgress()
+	return nil
 }
 
 // check refuses invalid events, which would harm every reader of the log, and rooms that may not be stored here.

@@ -45,6 +45,18 @@ func (l *Links) Statuses(ctx context.Context) []Status {
 	return all
 }
 
+// Stuck returns the errors that keep this node from reading regions that respond, by region. It covers only the shards
+// that this node leads.
+func (l *Links) Stuck() map[string]error {
+	errs := make(map[string]error)
+	for name, p := range l.allPeers() {
+		if err := p.failures.stuckOn(time.Now()); err != nil {
+			errs[name] = err
+		}
+	}
+	return errs
+}
+
 // VersionErrors implements peers.Links. It returns the regions in which entries of a version have no effect yet, with
 // the reasons.
 func (l *Links) VersionErrors(ctx context.Context, version uint32) map[string]error {

@@ -53,7 +53,7 @@ type LinkStatus struct {
 	Via         string  `json:"via,omitempty"`  // the region that carries a detour; "" for the direct link
 	RoundTripMS float64 `json:"round_trip_ms,omitempty"`
 	LagRows     *uint64 `json:"lag_rows,omitempty"` // rows there that have not been read yet; nil if unknown
-	Why         string  `json:"why,omitempty"`      // the reason for missing data
+	Why         string  `json:"why,omitempty"`      // why data is missing, or the link is stuck
 	// NotProbed says why this region's latest probes of it were skipped.
 	NotProbed string `json:"not_probed,omitempty"`
 
@@ -133,6 +133,10 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 		if theirs, isKnown := settings[l.Region]; isKnown {
 			s.Links[i].Settings = theirs.Settings
 			s.Links[i].OneSided = !slices.Contains(theirs.Links, b.RegionName)
+		}
+		if why := s.StuckLink(l.Region); why != "" && !l.IsDown() {
+			s.Links[i].Why = "the link is stuck: " + why
+			s.Links[i].Congested = false // congestion isn't the cause
 		}
 	}
 	s.Unlinked = b.Region.Peers.Absentees()

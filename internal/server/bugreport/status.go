@@ -30,6 +30,8 @@ var statusFields = map[string]rule{
 	"nodes.gossip_problems":              keep,
 	"nodes.node_loss.to":                 keep,
 	"nodes.link_loss.to":                 keep,
+	"nodes.stuck_links.key":              keep,
+	"nodes.stuck_links":                  keepPhrases,
 	"nodes.why":                          keepPhrases,
 	"nodes.disk.damage":                  keepPhrases,
 	"nodes.search.why":                   keepPhrases,

@@ -82,13 +82,14 @@ type Node struct {
 	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"`                               // unset if the node has no keys and the region has never encrypted
 	RestartProblem      string                 `protobuf:"bytes,3360,opt,name=restart_problem,json=restartProblem,proto3" json:"restart_problem,omitempty"` // why the node would not return from a restart
 	GossipProblems      []string               `protobuf:"bytes,3361,rep,name=gossip_problems,json=gossipProblems,proto3" json:"gossip_problems,omitempty"`
-	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"`            // why the node can't write to its file storage
-	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                        // to the other nodes of the region
-	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                        // to other regions
-	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent from earlier versions, and while the node starts
-	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"` // the effect and the cause, if the hook is failing
-	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
-	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
+	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"`                                                                     // why the node can't write to its file storage
+	StuckLinks          map[string]string      `protobuf:"bytes,3363,rep,name=stuck_links,json=stuckLinks,proto3" json:"stuck_links,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // by region: the error that keeps the node from reading it
+	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                                                                                 // to the other nodes of the region
+	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                                                                                 // to other regions
+	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`                                                               // absent from earlier versions, and while the node starts
+	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"`                                                          // the effect and the cause, if the hook is failing
+	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                                                                          // in bytes
+	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`                                                                       // in bytes; 0 if unknown
 	RecentCrashes       uint32                 `protobuf:"varint,4202,opt,name=recent_crashes,json=recentCrashes,proto3" json:"recent_crashes,omitempty"`
 	Settings            map[string]string      `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // see config.Config.Shared; absent from earlier versions
 	unknownFields       protoimpl.UnknownFields
@@ -256,6 +257,13 @@ func (x *Node) GetFilesProblem() string {
 		return x.FilesProblem
 	}
 	return ""
+}
+
+func (x *Node) GetStuckLinks() map[string]string {
+	if x != nil {
+		return x.StuckLinks
+	}
+	return nil
 }
 
 func (x *Node) GetNodeLoss() []*PacketLoss {
@@ -1548,8 +1556,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xbe\n" +
-	"\n" +
+	"\vTellRequest\"\xc7\v\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1571,7 +1578,9 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"encryption\x12(\n" +
 	"\x0frestart_problem\x18\xa0\x1a \x01(\tR\x0erestartProblem\x12(\n" +
 	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\x12$\n" +
-	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12:\n" +
+	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12H\n" +
+	"\vstuck_links\x18\xa3\x1a \x03(\v2&.parley.report.v1.Node.StuckLinksEntryR\n" +
+	"stuckLinks\x12:\n" +
 	"\tnode_loss\x18\xa0\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\bnodeLoss\x12:\n" +
 	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\x12(\n" +
 	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01\x12+\n" +
@@ -1580,7 +1589,10 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"memoryLive\x12\"\n" +
 	"\fmemory_limit\x18\xe9  \x01(\x04R\vmemoryLimit\x12&\n" +
 	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x12A\n" +
-	"\bsettings\x18\xfe! \x03(\v2$.parley.report.v1.Node.SettingsEntryR\bsettings\x1a;\n" +
+	"\bsettings\x18\xfe! \x03(\v2$.parley.report.v1.Node.SettingsEntryR\bsettings\x1a=\n" +
+	"\x0fStuckLinksEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
 	"\rSettingsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
@@ -1701,7 +1713,7 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
@@ -1722,8 +1734,9 @@ var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*Export)(nil),              // 16: parley.report.v1.Export
 	(*Format)(nil),              // 17: parley.report.v1.Format
 	(*Backlog)(nil),             // 18: parley.report.v1.Backlog
-	nil,                         // 19: parley.report.v1.Node.SettingsEntry
-	nil,                         // 20: parley.report.v1.RotationPart.CountsEntry
+	nil,                         // 19: parley.report.v1.Node.StuckLinksEntry
+	nil,                         // 20: parley.report.v1.Node.SettingsEntry
+	nil,                         // 21: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	15, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
@@ -1735,25 +1748,26 @@ var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	7,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
 	6,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
 	3,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
-	2,  // 9: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
-	2,  // 10: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
-	19, // 11: parley.report.v1.Node.settings:type_name -> parley.report.v1.Node.SettingsEntry
-	4,  // 12: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	5,  // 13: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	20, // 14: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	10, // 15: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	12, // 16: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	17, // 17: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	18, // 18: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	16, // 19: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	18, // 20: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 21: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 22: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	22, // [22:23] is the sub-list for method output_type
-	21, // [21:22] is the sub-list for method input_type
-	21, // [21:21] is the sub-list for extension type_name
-	21, // [21:21] is the sub-list for extension extendee
-	0,  // [0:21] is the sub-list for field type_name
+	19, // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.Node.StuckLinksEntry
+	2,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
+	2,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
+	20, // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.Node.SettingsEntry
+	4,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	5,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	21, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	10, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	12, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	17, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	18, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	16, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	18, // 21: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 22: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 23: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	23, // [23:24] is the sub-list for method output_type
+	22, // [22:23] is the sub-list for method input_type
+	22, // [22:22] is the sub-list for extension type_name
+	22, // [22:22] is the sub-list for extension extendee
+	0,  // [0:22] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1768,7 +1782,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

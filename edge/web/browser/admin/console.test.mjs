@@ -87,6 +87,15 @@ for (const [where, options] of Object.entries({ desk: WIDE, phone: PHONE })) {
   });
 }
 
+test('a stuck link is shown as down, although its region responds', async () => {
+  const status = { nodes: [], links: [{ region: 'eu-west', node: 'eu-west-1', why: 'the link is stuck' }] };
+  const regions = [{ name: 'us-east' }, { name: 'eu-west' }];
+  const alice = await open({ regions: { regions: [{ region: 'us-east', problems: [], status }] } }, { regions });
+  await alice.go('Regions');
+  await alice.page.getByText('Down', { exact: true }).waitFor();
+  await alice.person.leave();
+});
+
 test('the console mentions regions only once it knows of several', async () => {
   let tell;
   const regions = new Promise((resolve) => { tell = resolve; });

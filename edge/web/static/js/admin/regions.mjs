@@ -20,7 +20,10 @@ import { button, counted, facts, number, reporting, tag } from './parts.mjs';
  * @property {{began?: string}} [backup]
  */
 
-/** @typedef {{region: string, node?: string, via?: string, round_trip_ms?: number, lag_rows?: number}} Link */
+/**
+ * @typedef {{region: string, node?: string, via?: string, round_trip_ms?: number, lag_rows?: number, why?: string,
+ *   congested?: boolean}} Link
+ */
 /** @typedef {{region: string, error?: string, problems: {where: string, what: string}[], status?: Status}} Region */
 
 const REFRESH_EVERY = 15_000; // ms
@@ -95,10 +98,11 @@ function details({ nodes, links, standby, served_by: servedBy, failovers = [], b
  * @param {Link} link
  * @returns {[string, string, HTMLElement]}
  */
-function describeLink({ region, node, via, round_trip_ms: roundTrip, lag_rows: lag }) {
+function describeLink({ region, node, via, round_trip_ms: roundTrip, lag_rows: lag, why, congested }) {
   const about = [roundTrip && `${duration(roundTrip)} round trip`, lag && `${counted(lag, 'row')} behind`];
   const state = via ? tag(`Via ${via}`, 'warn') : tag('Up', 'good');
-  return [region, about.filter(Boolean).join(' · '), node ? state : tag('Down', 'bad')];
+  const isUp = node && (!why || congested);
+  return [region, about.filter(Boolean).join(' · '), isUp ? state : tag('Down', 'bad')];
 }
 
 /**
