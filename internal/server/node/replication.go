@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/link"
 )
@@ -26,7 +27,8 @@ func replicationPart(n *Node) part {
 			n.metrics.register(linkGauges(n.links, service))
 			return nil
 		},
-		run: func(ctx context.Context) { n.links.WatchLostRegions(ctx) },
+		status: func(s *report.Sources) { s.StuckLinks = n.links.Stuck },
+		run:    func(ctx context.Context) { n.links.WatchLostRegions(ctx) },
 	}
 }
 

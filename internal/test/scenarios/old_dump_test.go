@@ -8,6 +8,7 @@ import (
 	"io"
 	"io/fs"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -22,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )
@@ -49,15 +51,17 @@ type oldDump struct {
 // withOldDump runs a test in virtual time. The region cc has no database. ben, of bb, has left the room before its
 // second message.
 func withOldDump(t *testing.T, test func(*testing.T, *oldDump)) {
+	withOldDumpIn(t, worldtest.Config{}, test)
+}
+
+func withOldDumpIn(t *testing.T, cfg worldtest.Config, test func(*testing.T, *oldDump)) {
 	server := storetest.Shared(t)
-	cfg := worldtest.Config{
-		Database: server.Database(t),
-		Configure: func(c *config.Config) {
-			c.Log.Keep = 2 * time.Second
-			if c.Region == "cc" {
-				c.Store.URL = ""
-			}
-		},
+	cfg.Database = server.Database(t)
+	cfg.Configure = func(c *config.Config) {
+		c.Log.Keep = 2 * time.Second
+		if c.Region == "cc" {
+			c.Store.URL = ""
+		}
 	}
 	run(t, cfg, func(t *testing.T, w *world) {
 		d := &oldDump{World: w.World, t: t, server: server, database: cfg.Database, aa: w.Region("aa"), bb: w.Region("bb")}
@@ -210,6 +214,36 @@ func TestMissingContentHoldsUpNoNewMember(t *testing.T) {
 		d.restore(d.newer)
 		d.waitForRows("bb", append(allTexts, "live")...)
 		d.waitForStatus(d.bb, 0)
+	})
+}
+
+// Only the leader of the room's shard meets the error, but every node reports it.
+func TestStatusNamesTheErrorOfAStuckLink(t *testing.T) {
+	cfg := worldtest.Config{Voters: 2, EntryVersions: map[string]uint32{"bb": state.VersionMissingContent - 1}}
+	withOldDumpIn(t, cfg, func(t *testing.T, d *oldDump) {
+		d.restore(d.older)
+		amy, ben := d.aa.SignIn("amy"), d.bb.SignIn("ben")
+		require.NoError(t, amy.Add(t.Context(), d.room, "ben"))
+		amy.Say(d.room, "live")
+		for _, n := range d.bb.Nodes {
+			d.WaitUntil("only the link to aa is stuck", func(ctx context.Context) error {
+				s, err := n.Admin().Status(ctx)
+				if err != nil {
+					return err
+				}
+				aa, cc := s.Links[0], s.Links[1]
+				if !aa.IsDown() || !strings.Contains(aa.Why, "finalize the upgrade") || aa.LagRows == nil || cc.IsDown() {
+					return fmt.Errorf("links: %+v", s.Links)
+				}
+				return nil
+			})
+		}
+
+		d.restore(d.newer)
+		ben.WaitFor(d.room, "live")
+		s, err := d.bb.Admin().Status(t.Context())
+		require.NoError(t, err)
+		require.Empty(t, s.Links[0].Why)
 	})
 }
 
