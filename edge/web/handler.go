@@ -124,6 +124,9 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if f == nil {
 		// Also for paths of another version: this node may be upgraded to it.
 		header.Set("Cache-Control", cacheNever)
+		if r.ProtoMajor == 1 && strings.HasPrefix(r.URL.Path, "/s/") {
+			header.Set("Connection", "close") // so that a load balancer can send the retry to another node
+		}
 		http.Error(w, "404 not found", http.StatusNotFound)
 		return
 	}

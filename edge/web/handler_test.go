@@ -160,6 +160,12 @@ func TestMethodsAndPaths(t *testing.T) {
 	}
 }
 
+func TestFileOfAnotherVersionEndsTheConnection(t *testing.T) {
+	res, _ := do(t, New(Config{}), http.MethodGet, "/s/00000000000000000000/web/static/app.css")
+	assert.Equal(t, http.StatusNotFound, res.StatusCode)
+	assert.Equal(t, "close", res.Header.Get("Connection"))
+}
+
 // The page may talk to the regions that there are, and to nobody that slips in with their names.
 func TestPolicyAllowsOnlyKnownRegions(t *testing.T) {
 	h := New(Config{Regions: func() []string {

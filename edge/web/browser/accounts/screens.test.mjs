@@ -246,6 +246,7 @@ test('a page that can’t download the sign-in screens offers to reload', async 
   const alice = await arrive('');
   await alice.reaches('Sign in');
   await alice.page.route(/\/js\/account\//, (route) => route.fulfill({ status: 404 }));
+  await alice.page.evaluate(() => sessionStorage.setItem('parley.reloads', '8')); // skips the automatic reloads
   await alice.page.reload();
   await alice.sees('Reload the page to sign in.');
   await alice.page.unroute(/\/js\/account\//);

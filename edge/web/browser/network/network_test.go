@@ -67,6 +67,11 @@ func TestWhatIsTypedIsSent(t *testing.T) {
 	browser.Run(t, "outbox.test.mjs", startNode(t)...)
 }
 
+func TestFirstVisitDuringAnUpgrade(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "balancer.test.mjs")
+}
+
 func TestPageBehindAGateway(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	t.Logf("%s", browser.RunWithPage(t, "gateway.test.mjs"))

@@ -136,6 +136,7 @@ test('a page whose version is no longer served reloads, but not endlessly', asyn
   const bob = await open('bob', { routes });
   assert.equal(served, 2);
   old = Infinity;
+  await bob.page.evaluate(() => sessionStorage.setItem('parley.reloads', '8')); // skips the backoff
   await bob.page.reload();
   await bob.page.getByRole('button', { name: 'Couldn’t load Parley' }).waitFor();
   old = 0;

@@ -126,8 +126,12 @@ async function showAccountScreens(message, signal) {
   root.querySelector('.shell')?.remove();
   const loaded = await import('./account/screens.mjs').catch(() => null);
   if (signal.aborted) return;
-  if (loaded) await new loaded.Screens({ root, tab, signal, onToken: accept, onLeave: () => enter() }).start(message);
-  else root.replaceChildren(loadFailure());
+  if (!loaded) {
+    root.replaceChildren(loadFailure());
+    if (navigator.onLine) window.dispatchEvent(new Event('parley-missing-file')); // reload.js tries again
+    return;
+  }
+  await new loaded.Screens({ root, tab, signal, onToken: accept, onLeave: () => enter() }).start(message);
 }
 
 // signedOut: the token is not valid any more, or the user does not want it to be.
