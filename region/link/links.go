@@ -225,6 +225,12 @@ func (l *Links) IsUnreachable(region string) bool {
 	return p != nil && p.isDown()
 }
 
+// IsCongested reports whether a request to a region would wait behind a backlog.
+func (l *Links) IsCongested(region string) bool {
+	p := l.allPeers()[region]
+	return p != nil && p.conn.pace.isCongested()
+}
+
 // Close ends all links.
 func (l *Links) Close() error {
 	l.mu.Lock()

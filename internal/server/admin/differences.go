@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/fanout"
 )
 
 var settingsCall = regioncall.Declare(calls, "settings", (*Backend).regionSettings)
@@ -25,10 +26,15 @@ func (b *Backend) regionSettings(context.Context, struct{}) (regionSettings, err
 	return regionSettings{Links: b.Links.Names(), Settings: settings}, nil
 }
 
-// askForSettings returns the settings of the regions that respond, and whose release reports them.
+// askForSettings returns the settings of the regions that respond, and whose release reports them. It skips congested
+// links, which would hold up the whole status.
 func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings {
+	ask := func(ctx context.Context, region string) (regionSettings, error) {
+		return settingsCall.In(ctx, b, region, struct{}{})
+	}
+
 	all := make(map[string]regionSettings)
-	for _, a := range settingsCall.Everywhere(ctx, StatusTimeout, b, struct{}{}) {
+	for _, a := range fanout.Each(ctx, StatusTimeout, slices.DeleteFunc(b.Links.Names(), b.Links.IsCongested), ask) {
 		if a.Err == nil {
 			all[a.From] = a.Value
 		}
