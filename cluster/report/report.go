@@ -183,7 +183,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		n.RecentCrashes = uint32(sources.RecentCrashes())
 	}
 	if sources.StuckLinks != nil {
-		n.StuckLinks = encodeStuckLinks(sources.StuckLinks())
+		n.StuckLinks = encodeTexts(describeErrors(sources.StuckLinks()))
 	}
 	if sources.Misrouted != nil {
 		n.Misrouted = encodeMisrouted(sources.Misrouted())
@@ -219,7 +219,7 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		n.SendHookProblem = problem
 	}
 	if sources.Settings != nil {
-		n.Settings = sources.Settings()
+		n.Settings = encodeTexts(sources.Settings())
 	}
 	n.Certificates = encodeCertificates(sources.Certificates())
 

@@ -16,7 +16,7 @@ func (r *Region) StuckLink(region string) string {
 	return ""
 }
 
-func encodeStuckLinks(errs map[string]error) map[string]string {
+func describeErrors(errs map[string]error) map[string]string {
 	texts := make(map[string]string, len(errs))
 	for region, err := range errs {
 		texts[region] = escape.Line(strings.ToValidUTF8(err.Error(), "?"))

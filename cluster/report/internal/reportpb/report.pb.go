@@ -82,16 +82,16 @@ type Node struct {
 	Encryption          *Encryption            `protobuf:"bytes,1900,opt,name=encryption,proto3" json:"encryption,omitempty"`                               // unset if the node has no keys and the region has never encrypted
 	RestartProblem      string                 `protobuf:"bytes,3360,opt,name=restart_problem,json=restartProblem,proto3" json:"restart_problem,omitempty"` // why the node would not return from a restart
 	GossipProblems      []string               `protobuf:"bytes,3361,rep,name=gossip_problems,json=gossipProblems,proto3" json:"gossip_problems,omitempty"`
-	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"`                                                                     // why the node can't write to its file storage
-	StuckLinks          map[string]string      `protobuf:"bytes,3363,rep,name=stuck_links,json=stuckLinks,proto3" json:"stuck_links,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // by region: the error that keeps the node from reading it
-	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                                                                                 // to the other nodes of the region
-	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                                                                                 // to other regions
-	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`                                                               // absent from earlier versions, and while the node starts
-	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"`                                                          // the effect and the cause, if the hook is failing
-	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                                                                          // in bytes
-	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`                                                                       // in bytes; 0 if unknown
+	FilesProblem        string                 `protobuf:"bytes,3362,opt,name=files_problem,json=filesProblem,proto3" json:"files_problem,omitempty"`            // why the node can't write to its file storage
+	StuckLinks          []*NamedText           `protobuf:"bytes,3363,rep,name=stuck_links,json=stuckLinks,proto3" json:"stuck_links,omitempty"`                  // by region: the error that keeps the node from reading it
+	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                        // to the other nodes of the region
+	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                        // to other regions
+	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent from earlier versions, and while the node starts
+	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"` // the effect and the cause, if the hook is failing
+	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
+	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
 	RecentCrashes       uint32                 `protobuf:"varint,4202,opt,name=recent_crashes,json=recentCrashes,proto3" json:"recent_crashes,omitempty"`
-	Settings            map[string]string      `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // see config.Config.Shared; absent from earlier versions
+	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"` // see config.Config.Shared; absent from earlier versions
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -259,7 +259,7 @@ func (x *Node) GetFilesProblem() string {
 	return ""
 }
 
-func (x *Node) GetStuckLinks() map[string]string {
+func (x *Node) GetStuckLinks() []*NamedText {
 	if x != nil {
 		return x.StuckLinks
 	}
@@ -315,11 +315,64 @@ func (x *Node) GetRecentCrashes() uint32 {
 	return 0
 }
 
-func (x *Node) GetSettings() map[string]string {
+func (x *Node) GetSettings() []*NamedText {
 	if x != nil {
 		return x.Settings
 	}
 	return nil
+}
+
+// NamedText is an entry of a map. In a real map, invalid UTF-8 would fail the whole message.
+type NamedText struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Text          string                 `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NamedText) Reset() {
+	*x = NamedText{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NamedText) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NamedText) ProtoMessage() {}
+
+func (x *NamedText) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NamedText.ProtoReflect.Descriptor instead.
+func (*NamedText) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *NamedText) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *NamedText) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
 }
 
 // PacketLoss is what the node has recently lost of the packets that it sent to a node or a region.
@@ -334,7 +387,7 @@ type PacketLoss struct {
 
 func (x *PacketLoss) Reset() {
 	*x = PacketLoss{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -346,7 +399,7 @@ func (x *PacketLoss) String() string {
 func (*PacketLoss) ProtoMessage() {}
 
 func (x *PacketLoss) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -359,7 +412,7 @@ func (x *PacketLoss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PacketLoss.ProtoReflect.Descriptor instead.
 func (*PacketLoss) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *PacketLoss) GetTo() string {
@@ -399,7 +452,7 @@ type Encryption struct {
 
 func (x *Encryption) Reset() {
 	*x = Encryption{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -411,7 +464,7 @@ func (x *Encryption) String() string {
 func (*Encryption) ProtoMessage() {}
 
 func (x *Encryption) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -424,7 +477,7 @@ func (x *Encryption) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Encryption.ProtoReflect.Descriptor instead.
 func (*Encryption) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Encryption) GetKeys() []uint32 {
@@ -488,7 +541,7 @@ type Rotation struct {
 
 func (x *Rotation) Reset() {
 	*x = Rotation{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -500,7 +553,7 @@ func (x *Rotation) String() string {
 func (*Rotation) ProtoMessage() {}
 
 func (x *Rotation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -513,7 +566,7 @@ func (x *Rotation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rotation.ProtoReflect.Descriptor instead.
 func (*Rotation) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Rotation) GetStore() string {
@@ -551,7 +604,7 @@ type RotationPart struct {
 
 func (x *RotationPart) Reset() {
 	*x = RotationPart{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -563,7 +616,7 @@ func (x *RotationPart) String() string {
 func (*RotationPart) ProtoMessage() {}
 
 func (x *RotationPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -576,7 +629,7 @@ func (x *RotationPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotationPart.ProtoReflect.Descriptor instead.
 func (*RotationPart) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *RotationPart) GetNumber() int64 {
@@ -633,7 +686,7 @@ type Purge struct {
 
 func (x *Purge) Reset() {
 	*x = Purge{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -645,7 +698,7 @@ func (x *Purge) String() string {
 func (*Purge) ProtoMessage() {}
 
 func (x *Purge) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -658,7 +711,7 @@ func (x *Purge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Purge.ProtoReflect.Descriptor instead.
 func (*Purge) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Purge) GetPendingSeconds() int64 {
@@ -696,7 +749,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -708,7 +761,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -721,7 +774,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Search) GetMessages() uint64 {
@@ -770,7 +823,7 @@ type FailedNotifications struct {
 
 func (x *FailedNotifications) Reset() {
 	*x = FailedNotifications{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -782,7 +835,7 @@ func (x *FailedNotifications) String() string {
 func (*FailedNotifications) ProtoMessage() {}
 
 func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -795,7 +848,7 @@ func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailedNotifications.ProtoReflect.Descriptor instead.
 func (*FailedNotifications) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *FailedNotifications) GetWay() string {
@@ -823,7 +876,7 @@ type Misrouted struct {
 
 func (x *Misrouted) Reset() {
 	*x = Misrouted{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -835,7 +888,7 @@ func (x *Misrouted) String() string {
 func (*Misrouted) ProtoMessage() {}
 
 func (x *Misrouted) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -848,7 +901,7 @@ func (x *Misrouted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misrouted.ProtoReflect.Descriptor instead.
 func (*Misrouted) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *Misrouted) GetClients() uint64 {
@@ -877,7 +930,7 @@ type MisroutedNetwork struct {
 
 func (x *MisroutedNetwork) Reset() {
 	*x = MisroutedNetwork{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -889,7 +942,7 @@ func (x *MisroutedNetwork) String() string {
 func (*MisroutedNetwork) ProtoMessage() {}
 
 func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -902,7 +955,7 @@ func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MisroutedNetwork.ProtoReflect.Descriptor instead.
 func (*MisroutedNetwork) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *MisroutedNetwork) GetNetwork() string {
@@ -941,7 +994,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -953,7 +1006,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -966,7 +1019,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Backup) GetName() string {
@@ -1024,7 +1077,7 @@ type UnrelatedBackups struct {
 
 func (x *UnrelatedBackups) Reset() {
 	*x = UnrelatedBackups{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1036,7 +1089,7 @@ func (x *UnrelatedBackups) String() string {
 func (*UnrelatedBackups) ProtoMessage() {}
 
 func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1049,7 +1102,7 @@ func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnrelatedBackups.ProtoReflect.Descriptor instead.
 func (*UnrelatedBackups) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *UnrelatedBackups) GetLog() string {
@@ -1092,7 +1145,7 @@ type Certificate struct {
 
 func (x *Certificate) Reset() {
 	*x = Certificate{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1104,7 +1157,7 @@ func (x *Certificate) String() string {
 func (*Certificate) ProtoMessage() {}
 
 func (x *Certificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1117,7 +1170,7 @@ func (x *Certificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Certificate.ProtoReflect.Descriptor instead.
 func (*Certificate) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Certificate) GetSetting() string {
@@ -1155,7 +1208,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1167,7 +1220,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1180,7 +1233,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Disk) GetFree() uint64 {
@@ -1247,7 +1300,7 @@ type Shard struct {
 
 func (x *Shard) Reset() {
 	*x = Shard{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1259,7 +1312,7 @@ func (x *Shard) String() string {
 func (*Shard) ProtoMessage() {}
 
 func (x *Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1272,7 +1325,7 @@ func (x *Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shard.ProtoReflect.Descriptor instead.
 func (*Shard) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Shard) GetLeader() string {
@@ -1363,7 +1416,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1375,7 +1428,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1388,7 +1441,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Export) GetTarget() string {
@@ -1416,7 +1469,7 @@ type Format struct {
 
 func (x *Format) Reset() {
 	*x = Format{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1481,7 @@ func (x *Format) String() string {
 func (*Format) ProtoMessage() {}
 
 func (x *Format) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1441,7 +1494,7 @@ func (x *Format) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Format.ProtoReflect.Descriptor instead.
 func (*Format) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Format) GetInUse() uint32 {
@@ -1474,7 +1527,7 @@ type Backlog struct {
 
 func (x *Backlog) Reset() {
 	*x = Backlog{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1486,7 +1539,7 @@ func (x *Backlog) String() string {
 func (*Backlog) ProtoMessage() {}
 
 func (x *Backlog) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1499,7 +1552,7 @@ func (x *Backlog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backlog.ProtoReflect.Descriptor instead.
 func (*Backlog) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Backlog) GetRows() uint64 {
@@ -1556,7 +1609,8 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\xc7\v\n" +
+	"\vTellRequest\"\xb7\n" +
+	"\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1578,8 +1632,8 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"encryption\x12(\n" +
 	"\x0frestart_problem\x18\xa0\x1a \x01(\tR\x0erestartProblem\x12(\n" +
 	"\x0fgossip_problems\x18\xa1\x1a \x03(\tR\x0egossipProblems\x12$\n" +
-	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12H\n" +
-	"\vstuck_links\x18\xa3\x1a \x03(\v2&.parley.report.v1.Node.StuckLinksEntryR\n" +
+	"\rfiles_problem\x18\xa2\x1a \x01(\tR\ffilesProblem\x12=\n" +
+	"\vstuck_links\x18\xa3\x1a \x03(\v2\x1b.parley.report.v1.NamedTextR\n" +
 	"stuckLinks\x12:\n" +
 	"\tnode_loss\x18\xa0\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\bnodeLoss\x12:\n" +
 	"\tlink_loss\x18\xa1\x1f \x03(\v2\x1c.parley.report.v1.PacketLossR\blinkLoss\x12(\n" +
@@ -1588,15 +1642,12 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\vmemory_live\x18\xe8  \x01(\x04R\n" +
 	"memoryLive\x12\"\n" +
 	"\fmemory_limit\x18\xe9  \x01(\x04R\vmemoryLimit\x12&\n" +
-	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x12A\n" +
-	"\bsettings\x18\xfe! \x03(\v2$.parley.report.v1.Node.SettingsEntryR\bsettings\x1a=\n" +
-	"\x0fStuckLinksEntry\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\x1a;\n" +
-	"\rSettingsEntry\x12\x10\n" +
-	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x10\n" +
-	"\x0e_has_send_hook\"S\n" +
+	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x128\n" +
+	"\bsettings\x18\xfe! \x03(\v2\x1b.parley.report.v1.NamedTextR\bsettingsB\x10\n" +
+	"\x0e_has_send_hook\"3\n" +
+	"\tNamedText\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
+	"\x04text\x18\x02 \x01(\tR\x04text\"S\n" +
 	"\n" +
 	"PacketLoss\x12\x0e\n" +
 	"\x02to\x18\x01 \x01(\tR\x02to\x12\x18\n" +
@@ -1713,54 +1764,53 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
-	(*PacketLoss)(nil),          // 2: parley.report.v1.PacketLoss
-	(*Encryption)(nil),          // 3: parley.report.v1.Encryption
-	(*Rotation)(nil),            // 4: parley.report.v1.Rotation
-	(*RotationPart)(nil),        // 5: parley.report.v1.RotationPart
-	(*Purge)(nil),               // 6: parley.report.v1.Purge
-	(*Search)(nil),              // 7: parley.report.v1.Search
-	(*FailedNotifications)(nil), // 8: parley.report.v1.FailedNotifications
-	(*Misrouted)(nil),           // 9: parley.report.v1.Misrouted
-	(*MisroutedNetwork)(nil),    // 10: parley.report.v1.MisroutedNetwork
-	(*Backup)(nil),              // 11: parley.report.v1.Backup
-	(*UnrelatedBackups)(nil),    // 12: parley.report.v1.UnrelatedBackups
-	(*Certificate)(nil),         // 13: parley.report.v1.Certificate
-	(*Disk)(nil),                // 14: parley.report.v1.Disk
-	(*Shard)(nil),               // 15: parley.report.v1.Shard
-	(*Export)(nil),              // 16: parley.report.v1.Export
-	(*Format)(nil),              // 17: parley.report.v1.Format
-	(*Backlog)(nil),             // 18: parley.report.v1.Backlog
-	nil,                         // 19: parley.report.v1.Node.StuckLinksEntry
-	nil,                         // 20: parley.report.v1.Node.SettingsEntry
-	nil,                         // 21: parley.report.v1.RotationPart.CountsEntry
+	(*NamedText)(nil),           // 2: parley.report.v1.NamedText
+	(*PacketLoss)(nil),          // 3: parley.report.v1.PacketLoss
+	(*Encryption)(nil),          // 4: parley.report.v1.Encryption
+	(*Rotation)(nil),            // 5: parley.report.v1.Rotation
+	(*RotationPart)(nil),        // 6: parley.report.v1.RotationPart
+	(*Purge)(nil),               // 7: parley.report.v1.Purge
+	(*Search)(nil),              // 8: parley.report.v1.Search
+	(*FailedNotifications)(nil), // 9: parley.report.v1.FailedNotifications
+	(*Misrouted)(nil),           // 10: parley.report.v1.Misrouted
+	(*MisroutedNetwork)(nil),    // 11: parley.report.v1.MisroutedNetwork
+	(*Backup)(nil),              // 12: parley.report.v1.Backup
+	(*UnrelatedBackups)(nil),    // 13: parley.report.v1.UnrelatedBackups
+	(*Certificate)(nil),         // 14: parley.report.v1.Certificate
+	(*Disk)(nil),                // 15: parley.report.v1.Disk
+	(*Shard)(nil),               // 16: parley.report.v1.Shard
+	(*Export)(nil),              // 17: parley.report.v1.Export
+	(*Format)(nil),              // 18: parley.report.v1.Format
+	(*Backlog)(nil),             // 19: parley.report.v1.Backlog
+	nil,                         // 20: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
-	15, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
-	14, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
-	13, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
-	11, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
-	9,  // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
-	8,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
-	7,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
-	6,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
-	3,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
-	19, // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.Node.StuckLinksEntry
-	2,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
-	2,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
-	20, // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.Node.SettingsEntry
-	4,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	5,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	21, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	10, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	12, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	17, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	18, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	16, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	18, // 21: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	16, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
+	15, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
+	14, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
+	12, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
+	10, // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
+	9,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
+	8,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
+	7,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
+	4,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
+	2,  // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.NamedText
+	3,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
+	3,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
+	2,  // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
+	5,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	6,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	20, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	11, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	13, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	18, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	19, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	17, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	19, // 21: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
 	0,  // 22: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
 	1,  // 23: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
 	23, // [23:24] is the sub-list for method output_type
@@ -1782,7 +1832,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   21,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
