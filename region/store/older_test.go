@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 // startOtherRegion is another region with events from before this one had a replica.
@@ -21,6 +22,8 @@ type startOtherRegion struct {
 }
 
 func (*startOtherRegion) Names() []string { return []string{"eu-west"} }
+
+func (*startOtherRegion) Info(string) peers.Info { return peers.Info{} }
 
 func (o *startOtherRegion) Page(_ context.Context, _ string, _ event.Conv, q history.Query) (history.Page, error) {
 	page := history.Page{}
