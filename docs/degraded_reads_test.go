@@ -22,7 +22,8 @@ const historyPackage = "region/history"
 
 // degradedReads are the names in region/history whose results may leave out what is unavailable.
 var degradedReads = []string{
-	"Activity", "LastMessage", "Read", "ReadLocal", "ReadPromptly", "Search", "reachableSources", "readFromAnyReplica",
+	"Activity", "ForPerson", "LastMessage", "Read", "ReadLocal", "ReadPromptly", "Search",
+	"reachableSources", "readFromAnyReplica",
 }
 
 // readersForPeople are the directories and files that may use degradedReads.
@@ -30,13 +31,14 @@ var readersForPeople = []string{
 	"edge/internal/hub",
 	"edge/internal/request",
 	"region/history/activity.go",
+	"region/history/answer.go",
 	"region/history/current.go",
 	"region/history/local.go",
 	"region/history/read.go",
 	"region/history/search.go",
 	"region/history/stand_ins.go",
-	"region/link/search.go",  // for a person in another region
-	"region/link/service.go", // likewise
+	"region/link/search.go", // for a person in another region
+	"region/link/pages.go",  // likewise
 }
 
 // A backfill, move, export, erasure or recovery could take a degraded result for all that there is.

@@ -213,22 +213,20 @@ func (x *erasure) erasePages(
 ) error {
 	conv := event.Conv(c.GetConv())
 	q := history.Query{
-		Forward:       true,
-		Limit:         knob.ErasedEvents.Or(erasePageEvents),
-		Bytes:         erasePageBytes,
-		LocalOnly:     localOnly,
-		AllowsTrimmed: true, // a newer dump must not bring missing content back
+		Forward:   true,
+		Limit:     knob.ErasedEvents.Or(erasePageEvents),
+		Bytes:     erasePageBytes,
+		LocalOnly: localOnly,
 	}
 
-	for more := true; more; {
-		page, err := x.history.Page(ctx, conv, q)
+	// Events whose content is missing are erased too, so that a newer dump can't bring it back.
+	for page, err := range history.Pages(ctx, x.history.RawPage, conv, q) {
 		if err != nil {
 			return fmt.Errorf("read %s: %w", conv, err)
 		}
 
 		erase := &logpb.EraseEvents{Conv: conv[:], User: x.user}
 		for _, e := range page.Events {
-			q.After = q.After.With(e.Origin, e.Seq)
 			switch {
 			case e.From != x.user || e.ServerMade() || (!e.HasContent() && !e.Stored):
 			case !e.IsRoomChange():
@@ -239,8 +237,7 @@ func (x *erasure) erasePages(
 		}
 
 		// Every command also erases the user's thread marks, so the last page gets a command even without events.
-		more = page.More
-		if (len(erase.Events) == 0 && more) || x.onlyCount {
+		if (len(erase.Events) == 0 && page.More) || x.onlyCount {
 			continue
 		}
 		if _, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase}); err != nil {

@@ -56,8 +56,7 @@ func (r *reader) copyConversation(ctx context.Context, conv event.Conv, since in
 
 	after := view.Head // covers all events that are not sent
 	q := history.Query{Limit: copyEvents, Bytes: copyBytes}
-	for more := true; more; {
-		page, err := r.region.History.Page(ctx, conv, q)
+	for page, err := range history.Pages(ctx, r.region.History.Page, conv, q) {
 		if err != nil {
 			return err
 		}
@@ -67,27 +66,22 @@ func (r *reader) copyConversation(ctx context.Context, conv event.Conv, since in
 				after = after.With(e.Origin, e.Seq-1)
 			}
 		}
-		more = page.More && page.Events[0].Stamp.TS >= since
-		if more {
-			q.Before = page.Events[0].ID()
+		if page.More && page.Events[0].Stamp.TS < since {
+			break
 		}
+	}
+	if after.Covers(view.Head) {
+		return nil
 	}
 
 	q = history.Query{Forward: true, After: after, Upto: view.Head, Limit: copyEvents, Bytes: copyBytes}
-	for more := !after.Covers(view.Head); more; {
-		page, err := r.region.History.Page(ctx, conv, q)
+	for page, err := range history.Pages(ctx, r.region.History.Page, conv, q) {
 		if err != nil {
 			return err
 		}
 		if err := r.sendEvents(ctx, page.Events); err != nil {
 			return err
 		}
-
-		for _, e := range page.Events {
-			q.After = q.After.With(e.Origin, e.Seq)
-		}
-		more = page.More
 	}
-
 	return nil
 }

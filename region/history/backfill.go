@@ -17,9 +17,6 @@ import (
 )
 
 const (
-	// maxBackfillEvents and maxBackfillBytes bound the events that one request copies.
-	maxBackfillEvents = 500
-	maxBackfillBytes  = 1 << 20
 	// maxBackfillChanges bounds the events and the members that they name in one entry, unless a single event names
 	// more. The shard's other commands wait while the entry is applied, for a few milliseconds.
 	maxBackfillChanges = 200
@@ -108,7 +105,7 @@ func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.Vie
 		return err
 	}
 
-	page, err = h.FindMissing(ctx, page, Query{Bytes: maxBackfillBytes})
+	page, err = h.FindMissing(ctx, page, Query{Bytes: maxCopyBytes})
 	h.logCopiedAsMissing(ctx, err)
 	return WriteBackfill(ctx, sh, c, page)
 }
@@ -180,33 +177,16 @@ func startOfNewest(events []*event.Event) int {
 // lost afterward. The history region may have lost its log, and not have recovered it yet. So pageBeforeStart asks all
 // regions before it returns an incomplete page.
 func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, error) {
-	q := Query{
-		Upto:          c.HistoryStart,
-		Limit:         knob.BackfillEvents.Or(maxBackfillEvents),
-		Bytes:         maxBackfillBytes,
-		AskedRegions:  []string{h.name},
-		AllowsTrimmed: true,
-	}
-	if h.peers.IsRemoved(c.HistoryRegion) {
-		return h.pageFromAllRegions(ctx, c.ID, q)
-	}
-
-	fullest, err := h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
-	if err != nil || reachesUpto(fullest, c.HistoryStart) {
-		return fullest, err
-	}
-
-	for _, name := range h.peers.Names() {
-		page, err := h.remote.Page(ctx, name, c.ID, q)
-		if err != nil || reachesUpto(page, c.HistoryStart) {
+	q := h.belowHistoryStart(c, Request{
+		Query:   Query{Limit: knob.BackfillEvents.Or(maxCopyEvents), Bytes: maxCopyBytes},
+		Purpose: ForBackfill,
+	})
+	if !h.peers.IsRemoved(c.HistoryRegion) {
+		if page, err := h.remote.Page(ctx, c.HistoryRegion, c.ID, q); err != nil || reachesUpto(page, c.HistoryStart) {
 			return page, err
 		}
-		if len(page.Events) > len(fullest.Events) {
-			fullest = page
-		}
 	}
-
-	return fullest, nil
+	return h.pageFromAllRegions(ctx, c.ID, q)
 }
 
 // completeFromDatabase adds the events that only the database has to a result of pageBeforeStart. A recovered log may
@@ -217,7 +197,7 @@ func (h *History) completeFromDatabase(ctx context.Context, c *state.View, page 
 		return page, nil
 	}
 
-	stored, err := h.database.OlderPage(ctx, c, maxBackfillEvents)
+	stored, err := h.database.OlderPage(ctx, c, maxCopyEvents)
 	if err != nil || len(stored.Events) == 0 {
 		return page, err
 	}
@@ -233,7 +213,7 @@ func (h *History) completeFromDatabase(ctx context.Context, c *state.View, page 
 	}
 
 	shareEvents([]Page{page, stored})
-	return mergePages(page, stored, Query{Limit: maxBackfillEvents, Bytes: maxBackfillBytes}), nil
+	return mergePages(page, stored, Query{Limit: maxCopyEvents, Bytes: maxCopyBytes}), nil
 }
 
 // reachesUpto reports whether a page has the latest events up to a cursor without gaps. If page.More is false, the page

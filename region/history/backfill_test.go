@@ -25,7 +25,7 @@ type regionsWithLostLog struct {
 
 func (*regionsWithLostLog) Names() []string { return []string{"bb", "cc"} }
 
-func (f *regionsWithLostLog) Page(_ context.Context, at string, _ event.Conv, _ history.Query) (history.Page, error) {
+func (f *regionsWithLostLog) Page(_ context.Context, at string, _ event.Conv, _ history.Request) (history.Page, error) {
 	if at == "bb" {
 		return history.Page{}, nil
 	}

@@ -130,7 +130,7 @@ func (p pager) changesOf(
 		}
 	}
 
-	if q.AllowsTrimmed {
+	if p.keepsTrimmed {
 		return all, nil
 	}
 	return all, replaceEvents(ctx, all, func(ctx context.Context, events []*event.Event) ([]*event.Event, error) {

@@ -5,8 +5,13 @@
 // A replica's history start is the cursor below which it has no events, and its history region is the region that has
 // them. If that region was removed, older pages come from all regions that have some of the events.
 //
-// Page is for whatever copies or deletes history, and fails unless it can read everything. Read is for people: it
-// returns the part of a page that is within reach, and falls back to other current replicas.
+// # Entry points
+//
+//   - Read is for people. It returns the part of a page that is within reach, and falls back to other current replicas.
+//   - Page and RawPage are for whatever copies or deletes history, and fail unless they can read everything. Pages goes
+//     through a whole conversation with either.
+//   - Contents and FindMissing search all regions for content that the database lacks.
+//   - Answer serves the same callers in another region, whose Request states their purpose.
 //
 // # Guarantees
 //

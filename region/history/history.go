@@ -17,10 +17,8 @@ import (
 
 // Remote reads history from another region.
 type Remote interface {
-	// Page asks a region for a page.
-	Page(ctx context.Context, region string, conv event.Conv, q Query) (Page, error)
-	// Read asks a region for the result of its History.Read. A region of an earlier version responds as to Page.
-	Read(ctx context.Context, region string, conv event.Conv, q Query) (Page, error)
+	// Page asks a region for the result of its History.Answer. A region of an earlier version never cuts a page.
+	Page(ctx context.Context, region string, conv event.Conv, q Request) (Page, error)
 	// Search asks a region to search the conversations q.Convs.
 	Search(ctx context.Context, region string, q commitlog.Search) (commitlog.Found, error)
 }

@@ -13,12 +13,11 @@ import (
 // reaches the events that arrived late, and sort behind the one at which Read stops. Page.More means that there may be
 // more such events.
 func (h *History) ReadLocal(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-	src := &reachableSources{h: h, wait: waitNever}
-	return src.read(ctx, conv, q, pager.pageOfLocalEvents)
+	return pager{History: h, hidesRooms: true}.read(ctx, conv, Request{Query: q}, waitNever, pager.pageOfLocalEvents)
 }
 
 // pageOfLocalEvents is pageOfEvents for ReadLocal.
-func (p pager) pageOfLocalEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query) (Page, error) {
+func (p pager) pageOfLocalEvents(ctx context.Context, sh shard.Shard, c *state.View, q Request) (Page, error) {
 	q, _, err := p.locate(ctx, sh, c, q)
 	if err != nil {
 		return Page{}, err
@@ -33,16 +32,16 @@ func (p pager) pageOfLocalEvents(ctx context.Context, sh shard.Shard, c *state.V
 		page, err := pageOfLog(ctx, sh, c.ID, rest)
 		if err == nil {
 			page.Events, err = p.src.withOwnContent(ctx, page.Events)
-			page = shorten(page, q)
+			page = shorten(page, q.Query)
 		}
 		if err == nil && q.Select != state.AllEvents {
-			page, err = p.addChanges(ctx, c, page, q)
+			page, err = p.addChanges(ctx, c, page, q.Query)
 		}
 		if err != nil {
 			return Page{}, err
 		}
 
-		if readable := cutAtTrimmed(page, q); !readable.isOutOfReach() {
+		if readable := cutAtTrimmed(page, q.Query); !readable.isOutOfReach() {
 			readable.IsCut = false
 			readable.Threads, err = threadsOf(ctx, sh, c.ID, q.Member, readable)
 			return readable, err

@@ -13,6 +13,19 @@ import (
 // After the loss of a log, some regions may have later events of it while earlier ones are lost. Clients rely on a
 // sequence without gaps. So a forward page has an event without content in place of each lost event.
 
+// pageWithoutGaps is pageOfEvents for this region's own readers.
+func (p pager) pageWithoutGaps(ctx context.Context, sh shard.Shard, c *state.View, q Request) (Page, error) {
+	page, err := p.pageOfEvents(ctx, sh, c, q)
+	if err != nil || !q.isSequence() || q.LocalOnly {
+		return page, err
+	}
+
+	whole, err := addLostEvents(ctx, sh, c, q.Query, page)
+	page.Events = whole.Events
+	page.More = whole.More
+	return page, err
+}
+
 // addLostEvents adds lost events to a forward page. Each is placed before the next event of its origin, or at the end
 // if there is none.
 func addLostEvents(ctx context.Context, sh shard.Shard, c *state.View, q Query, page Page) (Page, error) {
@@ -97,7 +110,7 @@ func isComplete(after, upto event.Cursor, page Page) bool {
 }
 
 // emptyPage returns the page of a region that has no events to add for the region that asks.
-func emptyPage(q Query) (Page, error) {
+func emptyPage(q Request) (Page, error) {
 	if !q.Before.IsZero() && q.BeforeAt.Origin == "" {
 		return Page{}, &state.Refusal{Code: state.NotFound, Message: "before: " + q.Before.String() + " was lost"}
 	}
@@ -107,7 +120,7 @@ func emptyPage(q Query) (Page, error) {
 // pageOfLostConversation answers another region that asks for the history of a conversation, although this region does
 // not know the conversation: this region has lost its log. Until the two regions have reconciled, the conversation may
 // come back, so the error is ErrUnavailable.
-func pageOfLostConversation(ctx context.Context, sh shard.Shard, q Query) (Page, error) {
+func pageOfLostConversation(ctx context.Context, sh shard.Shard, q Request) (Page, error) {
 	p, err := sh.LinkPosition(ctx, q.AskedRegions[len(q.AskedRegions)-1])
 	if err != nil {
 		return Page{}, err

@@ -18,7 +18,7 @@ var messageOutOfReach = &event.Event{Kind: event.KindMessage, Stored: true}
 
 // pageOfMessages returns the messages q.Messages, in that order, with their latest text. It leaves out deleted
 // messages, and reads on until the page is full.
-func (p pager) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.View, q Query) (page Page, err error) {
+func (p pager) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.View, q Request) (page Page, err error) {
 	p.src.expectEvents(len(q.Messages) > 1)
 
 	size := 0
@@ -70,7 +70,7 @@ func (p pager) pageOfMessages(ctx context.Context, sh shard.Shard, c *state.View
 // q.Messages it has examined. The history region returns the messages below the history start, and may not have room
 // for all.
 func (p pager) latestMessages(
-	ctx context.Context, sh shard.Shard, c *state.View, q Query,
+	ctx context.Context, sh shard.Shard, c *state.View, q Request,
 ) (found map[event.ID]*event.Event, examined int, err error) {
 	stored, err := sh.Messages(ctx, c.ID, q.Messages, q.Member)
 	if err != nil {

@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -29,6 +28,9 @@ const (
 	// slowRegionPause is how long links skip a region that has taken longer.
 	slowRegionPause = time.Minute
 )
+
+// allLocalEvents selects the first page of the events that a region has itself.
+var allLocalEvents = Query{Forward: true, LocalOnly: true, Limit: maxCopyEvents, Bytes: maxCopyBytes}
 
 // IsIndependent reports whether this region needs no other region for the content of a conversation's trimmed events.
 // Otherwise, the other regions must keep their replicas. It returns ErrUnavailable while it is copying that content.
@@ -63,31 +65,18 @@ func (h *History) IsIndependent(ctx context.Context, c *state.View) (bool, error
 
 // HasLastCopy reports whether only this region has some content that is missing from another region's replica.
 func (h *History) HasLastCopy(ctx context.Context, region string, conv event.Conv) (bool, error) {
-	q := Query{
-		Forward:       true,
-		Limit:         maxBackfillEvents,
-		Bytes:         maxBackfillBytes,
-		AskedRegions:  []string{h.name},
-		LocalOnly:     true,
-		AllowsTrimmed: true,
+	read := func(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+		return h.remote.Page(ctx, region, conv, Request{Query: q, AskedRegions: []string{h.name}})
 	}
-	for {
-		call, cancel := progress.WithTimeout(ctx, pageTimeout)
-		page, err := h.remote.Page(call, region, conv, q)
-		cancel()
+	for page, err := range Pages(ctx, read, conv, allLocalEvents) {
 		if err != nil {
 			return false, err
 		}
-
-		isLast, err := h.hasLastCopyOf(ctx, conv, TrimmedIDs(page.Events))
-		if err != nil || isLast || !page.More || len(page.Events) == 0 {
+		if isLast, err := h.hasLastCopyOf(ctx, conv, TrimmedIDs(page.Events)); err != nil || isLast {
 			return isLast, err
 		}
-
-		for _, e := range page.Events {
-			q.After = q.After.With(e.Origin, e.Seq)
-		}
 	}
+	return false, nil
 }
 
 // hasLastCopyOf reports whether this region's log or database has content of any of the events that no other region
@@ -113,45 +102,23 @@ func (h *History) hasLastCopyOf(ctx context.Context, conv event.Conv, ids []even
 	return len(own) > 0, err
 }
 
-// checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.
-func (h *History) checkRestored(ctx context.Context, conv event.Conv) error {
-	b, err := h.shards.Of(conv).Bootstrap(ctx)
-	if err != nil {
-		return err
-	}
-
-	isRestoring, err := h.database.IsRestoring(ctx, b)
-	switch {
-	case err != nil:
-		return fmt.Errorf("%w: the database: %w", shard.ErrUnavailable, err)
-	case isRestoring:
-		return fmt.Errorf("%w: %s is still restoring its commit log from the database", shard.ErrUnavailable, h.name)
-	}
-	return nil
-}
-
 // resolveTrimmed gives a page's trimmed events their content from any region, or else replaces them with lost events.
 func (h *History) resolveTrimmed(ctx context.Context, page Page, q Query) (Page, error) {
 	page, err := h.FindMissing(ctx, page, q)
 	if err != nil {
 		return Page{}, err
 	}
-	return withLostContent(page, q)
+	return withLostContent(page), nil
 }
 
 // withLostContent replaces a page's trimmed events with lost events, after all regions have responded without them.
-func withLostContent(page Page, q Query) (Page, error) {
+func withLostContent(page Page) Page {
 	for i, e := range page.Events {
-		if !e.Stored {
-			continue
+		if e.Stored {
+			page.Events[i] = lostEvent(e.Conv, e.ID(), e.Stamp)
 		}
-		if len(q.AskedRegions) > 0 { // only an earlier version asks like this, and it might store the lost event
-			return Page{}, fmt.Errorf("%w: event %s of %s is missing from the database",
-				shard.ErrUnavailable, e.ID(), e.Conv)
-		}
-		page.Events[i] = lostEvent(e.Conv, e.ID(), e.Stamp)
 	}
-	return page, nil
+	return page
 }
 
 // FindMissing looks in all regions for the content of a page's trimmed events, and shortens the page to q.Bytes. An
@@ -221,7 +188,7 @@ func (h *History) othersContents(
 	ask := func(ctx context.Context, region string) (map[event.ID]Content, error) {
 		return read(ctx, region, conv, missing)
 	}
-	answers, err := fanout.Partial(ctx, pageTimeout, h.peers.All(), ask)
+	answers, err := askAll(ctx, h, nil, ask)
 	for _, contents := range answers {
 		for id, content := range contents {
 			if !found[id].isDeleted { // some regions may not have the deletion yet
@@ -269,51 +236,43 @@ func (h *History) contentsUnlessSlow(
 func (h *History) contentsIn(
 	ctx context.Context, region string, conv event.Conv, ids []event.ID,
 ) (map[event.ID]Content, error) {
+	wanted := slices.Clone(ids)
+	read := func(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+		wanted = slices.DeleteFunc(wanted, func(id event.ID) bool { return id.Seq <= q.After.Get(id.Origin) })
+		if len(wanted) == 0 {
+			return Page{}, nil
+		}
+
+		q.After, q.Upto = cursorsAround(wanted)
+		request := Request{Query: q, Purpose: ForContent, AskedRegions: []string{h.name}, Wanted: wanted}
+		return h.remote.Page(ctx, region, conv, request)
+	}
+
 	found := make(map[event.ID]Content)
-	for wanted := slices.Clone(ids); len(wanted) > 0; {
-		after, upto := cursorsAround(wanted)
-		page, err := h.remote.Page(ctx, region, conv, Query{
-			Forward:       true,
-			After:         after,
-			Upto:          upto,
-			Limit:         maxBackfillEvents,
-			Bytes:         maxBackfillBytes,
-			AskedRegions:  []string{h.name},
-			LocalOnly:     true,
-			AllowsTrimmed: true,
-			Wanted:        wanted,
-		})
+	for page, err := range Pages(ctx, read, conv, allLocalEvents) {
 		if err != nil {
 			return nil, err
 		}
-
 		for _, e := range page.Events {
-			after = after.With(e.Origin, e.Seq)
 			if !e.Stored && slices.Contains(wanted, e.ID()) {
 				found[e.ID()] = Content{Text: e.Text, Data: e.Data, Files: e.Files, isDeleted: !e.HasContent()}
 			}
 		}
-
-		if !page.More || len(page.Events) == 0 {
-			break
-		}
-		wanted = slices.DeleteFunc(wanted, func(id event.ID) bool { return id.Seq <= after.Get(id.Origin) })
 	}
-
 	return found, nil
 }
 
-// pageOfLeftovers returns the content of the events q.Wanted that the database has although the log doesn't, because a
-// restore has brought back the rows of a dropped replica. Apart from that content, the events have only their IDs.
-func (h *History) pageOfLeftovers(ctx context.Context, c *state.View, q Query) (Page, error) {
+// pageOfContent answers contentsIn. It begins with the content that the database has although the log doesn't, because
+// a restore has brought back the rows of a dropped replica. Apart from that content, these events have only their IDs.
+func (p pager) pageOfContent(ctx context.Context, sh shard.Shard, c *state.View, q Request) (Page, error) {
 	ids := slices.DeleteFunc(slices.Clone(q.Wanted), func(id event.ID) bool {
 		return id.Seq > c.HistoryStart.Get(id.Origin)
 	})
-	if len(ids) == 0 || h.database == nil {
-		return Page{}, nil
+	if len(ids) == 0 || p.database == nil {
+		return p.pageOfEvents(ctx, sh, c, q)
 	}
 
-	found, err := h.database.Contents(ctx, c.ID, ids)
+	found, err := p.database.Contents(ctx, c.ID, ids)
 	if err != nil {
 		return Page{}, err
 	}
@@ -325,7 +284,10 @@ func (h *History) pageOfLeftovers(ctx context.Context, c *state.View, q Query) (
 			events = append(events, lostEvent(c.ID, id, event.Stamp{}))
 		}
 	}
-	return shorten(Page{Events: withContents(events, found), More: true}, q), nil // the log's own events follow
+	if len(events) == 0 {
+		return p.pageOfEvents(ctx, sh, c, q)
+	}
+	return shorten(Page{Events: withContents(events, found), More: true}, q.Query), nil // the log's own events follow
 }
 
 // cursorsAround returns the closest cursors between which some events lie.

@@ -38,7 +38,7 @@ type regionsWithContent struct {
 
 func (*regionsWithContent) Names() []string { return []string{"bb", "cc"} }
 
-func (r *regionsWithContent) Page(ctx context.Context, at string, _ event.Conv, q history.Query) (history.Page, error) {
+func (r *regionsWithContent) Page(ctx context.Context, at string, _ event.Conv, q history.Request) (history.Page, error) {
 	if at == "cc" && r.isCCHung {
 		<-ctx.Done()
 		return history.Page{}, ctx.Err()

@@ -25,13 +25,13 @@ func TestOnlyABackfillNeedsTheDatabaseToConfirmLostEvents(t *testing.T) {
 	require.NoError(t, history.WriteBackfill(t.Context(), r.shard, view, history.Page{}))
 	r.history.SetDatabase(unavailableDatabase{})
 
-	q := history.Query{Upto: view.Head, Limit: 50, AskedRegions: []string{"cc"}}
-	_, err := r.history.Page(t.Context(), view.ID, q)
-	require.ErrorIs(t, err, shard.ErrUnavailable)
+	q := history.Request{Query: history.Query{Upto: view.Head, Limit: 50}, AskedRegions: []string{"cc"}}
+	_, err := r.history.Answer(t.Context(), view.ID, q)
+	require.NoError(t, err)
 
-	q.CountReplies = true
-	_, err = r.history.Page(t.Context(), view.ID, q)
-	require.NoError(t, err, "a user's page")
+	q.Purpose = history.ForBackfill
+	_, err = r.history.Answer(t.Context(), view.ID, q)
+	require.ErrorIs(t, err, shard.ErrUnavailable)
 }
 
 // interruptedShard calls beforePage before it reads a page.

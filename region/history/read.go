@@ -34,20 +34,32 @@ const (
 // Only a read that has nothing to return waits for a source that stalls. A slow source therefore shortens a page, but
 // the next page still arrives.
 func (h *History) Read(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-	src := &reachableSources{h: h}
-	page, err := src.read(ctx, conv, q, pager.pageOfEvents)
-	if errors.Is(err, ErrOutOfReach) && src.hasGivenUp {
-		src = &reachableSources{h: h, wait: waitAlways}
-		return src.read(ctx, conv, q, pager.pageOfEvents)
-	}
-	return page, err
+	return pager{History: h, hidesRooms: true}.read(ctx, conv, Request{Query: q}, waitIfEmpty, pager.pageWithoutGaps)
 }
 
 // ReadPromptly is Read for a caller that can respond without the page, so it never waits for a stalled source.
 // Of q.Messages, it returns all that are within reach, and lists the others in Page.Skipped.
 func (h *History) ReadPromptly(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-	src := &reachableSources{h: h, wait: waitNever}
-	return src.read(ctx, conv, q, pager.pageOfEvents)
+	p := pager{History: h, hidesRooms: true, skipsMessages: true}
+	return p.read(ctx, conv, Request{Query: q}, waitNever, pager.pageWithoutGaps)
+}
+
+// read is readPage from the sources that are within reach.
+func (p pager) read(ctx context.Context, conv event.Conv, q Request, wait waitRule, events pageFunc) (Page, error) {
+	src := &reachableSources{h: p.History, wait: wait}
+	p.src = src
+	q.Purpose = ForPerson
+	page, err := p.readPage(ctx, conv, q, events)
+
+	isEmpty := err == nil && page.isOutOfReach()
+	hasTimedOut := err != nil && ctx.Err() != nil && src.failure() != nil
+	switch {
+	case !isEmpty && !hasTimedOut:
+		return page, err
+	case wait == waitIfEmpty && src.hasGivenUp:
+		return p.read(ctx, conv, q, waitAlways, events)
+	}
+	return Page{}, fmt.Errorf("%w: %w", ErrOutOfReach, src.failure())
 }
 
 // waitRule says when a read waits for a stalled source.
@@ -71,18 +83,6 @@ type reachableSources struct {
 	missingErr error // why the content that is missing from a database is
 }
 
-func (s *reachableSources) read(ctx context.Context, conv event.Conv, q Query, events pageFunc) (Page, error) {
-	p := pager{History: s.h, src: s, skipsMessages: s.wait == waitNever}
-	page, err := p.readPage(ctx, conv, q, events)
-
-	isEmpty := err == nil && page.isOutOfReach()
-	hasTimedOut := err != nil && ctx.Err() != nil && s.failure() != nil
-	if isEmpty || hasTimedOut {
-		return Page{}, fmt.Errorf("%w: %w", ErrOutOfReach, s.failure())
-	}
-	return page, err
-}
-
 // failure returns the error of a source that has failed, or nil.
 func (s *reachableSources) failure() error { return cmp.Or(s.olderErr, s.ownErr, s.missingErr) }
 
@@ -90,7 +90,7 @@ func (s *reachableSources) expectEvents(hasEvents bool) { s.hasEvents = hasEvent
 
 func (s *reachableSources) lacksContent() bool { return s.ownErr != nil || s.missingErr != nil }
 
-func (s *reachableSources) pageBelowHistoryStart(ctx context.Context, c *state.View, q Query) (Page, error) {
+func (s *reachableSources) pageBelowHistoryStart(ctx context.Context, c *state.View, q Request) (Page, error) {
 	if s.olderErr == nil {
 		ctx, done := s.bound(ctx, regionPatience)
 		defer done()
@@ -125,7 +125,7 @@ func (s *reachableSources) resolveTrimmed(ctx context.Context, page Page, q Quer
 
 		page, s.missingErr = s.h.FindMissing(ctx, page, q)
 		if s.missingErr == nil {
-			return withLostContent(page, q)
+			return withLostContent(page), nil
 		}
 	}
 	return page, nil

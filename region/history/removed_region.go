@@ -26,7 +26,7 @@ func (h *History) regionsToAsk(historyRegion string, askedRegions []string) []st
 
 // pageFromAllRegions merges the other regions' parts of a page. Events that the result lacks count as lost, so the call
 // fails while any region doesn't answer, unless the page is known to be complete.
-func (h *History) pageFromAllRegions(ctx context.Context, conv event.Conv, q Query) (Page, error) {
+func (h *History) pageFromAllRegions(ctx context.Context, conv event.Conv, q Request) (Page, error) {
 	q.LocalOnly = true
 	pages, err := h.askAllForPage(ctx, conv, q)
 
@@ -58,7 +58,7 @@ func (h *History) pageFromAllRegions(ctx context.Context, conv event.Conv, q Que
 		return Page{}, cmp.Or(err, notFound)
 	}
 	for _, p := range pages {
-		page = mergePages(p, page, q)
+		page = mergePages(p, page, q.Query)
 	}
 	if err != nil && !isWhole(page, q) {
 		return Page{}, err
@@ -67,13 +67,19 @@ func (h *History) pageFromAllRegions(ctx context.Context, conv event.Conv, q Que
 	return page, nil
 }
 
-// pageTimeout is how long askAllForPage waits for a region. A page for a backfill can be large.
+// pageTimeout is how long a request waits for a region. A page for a backfill can be large.
 const pageTimeout = time.Minute
 
-// askAllForPage returns the pages of the regions that answer, and an error if one does not.
-func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Query) ([]Page, error) {
-	names := slices.DeleteFunc(h.peers.All(), func(name string) bool { return slices.Contains(q.AskedRegions, name) })
-	pages, err := fanout.Partial(ctx, pageTimeout, names, func(ctx context.Context, name string) (Page, error) {
+// askAll asks every other region that wasn't asked yet. It also returns an error if one is unlinked or doesn't respond,
+// because nothing counts as lost then.
+func askAll[T any](ctx context.Context, h *History, askedRegions []string, ask fanout.Ask[string, T]) ([]T, error) {
+	names := slices.DeleteFunc(h.peers.All(), func(name string) bool { return slices.Contains(askedRegions, name) })
+	return fanout.Partial(ctx, pageTimeout, names, ask)
+}
+
+// askAllForPage is askAll for a page.
+func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Request) ([]Page, error) {
+	pages, err := askAll(ctx, h, q.AskedRegions, func(ctx context.Context, name string) (Page, error) {
 		page, err := h.remote.Page(ctx, name, conv, q)
 		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
 			err = nil // that region doesn't have the event that the query names
@@ -106,7 +112,7 @@ func shareEvents(pages []Page) {
 }
 
 // isWhole reports whether no other region can add an event to a page.
-func isWhole(page Page, q Query) bool {
+func isWhole(page Page, q Request) bool {
 	switch {
 	case !q.Thread.IsZero():
 		return false

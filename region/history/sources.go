@@ -12,7 +12,7 @@ import (
 // something out, and the pager cuts the page there.
 type sources interface {
 	// pageBelowHistoryStart returns an empty page with IsCut if it leaves those events out.
-	pageBelowHistoryStart(ctx context.Context, c *state.View, q Query) (Page, error)
+	pageBelowHistoryStart(ctx context.Context, c *state.View, q Request) (Page, error)
 	// withOwnContent and resolveTrimmed are as in History, but may leave events trimmed.
 	withOwnContent(ctx context.Context, events []*event.Event) ([]*event.Event, error)
 	resolveTrimmed(ctx context.Context, page Page, q Query) (Page, error)

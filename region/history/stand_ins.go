@@ -25,7 +25,7 @@ const standInDelay = regionPatience / 2
 
 // readFromAnyReplica is pageBelowHistoryStart for a person. It asks the history region first, and another replica each
 // time that the previous region fails or stalls. The first page wins.
-func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Query) (Page, error) {
+func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Request) (Page, error) {
 	if q.LocalOnly || h.remote == nil {
 		return Page{}, fmt.Errorf("%w: the events are in %s", shard.ErrUnavailable, c.HistoryRegion)
 	}
@@ -82,20 +82,21 @@ func (h *History) otherReplicas(c *state.View, askedRegions []string) []string {
 }
 
 // readFrom sends a query for events below the history start to one region.
-func (h *History) readFrom(ctx context.Context, region string, c *state.View, q Query) (Page, error) {
+func (h *History) readFrom(ctx context.Context, region string, c *state.View, q Request) (Page, error) {
 	switch {
 	case region != c.HistoryRegion:
 		return h.readFromStandIn(ctx, region, c.ID, q)
 	case h.peers.IsRemoved(region):
+		q.Purpose = ForCopy // only whole pages show what is lost
 		return h.pageFromAllRegions(ctx, c.ID, q)
 	}
-	return h.remote.Read(ctx, region, c.ID, q)
+	return h.remote.Page(ctx, region, c.ID, q)
 }
 
 // readFromStandIn reads from a region other than the history region, and fails unless its replica is current.
-func (h *History) readFromStandIn(ctx context.Context, region string, conv event.Conv, q Query) (Page, error) {
+func (h *History) readFromStandIn(ctx context.Context, region string, conv event.Conv, q Request) (Page, error) {
 	q.LocalOnly = true
-	page, err := h.remote.Read(ctx, region, conv, q)
+	page, err := h.remote.Page(ctx, region, conv, q)
 	if err != nil {
 		return Page{}, err
 	}
@@ -160,7 +161,8 @@ func (h *History) confirmMatches(
 	}
 
 	read := func(ctx context.Context, conv event.Conv) (Page, error) {
-		return h.readFromStandIn(ctx, region, conv, h.belowHistoryStart(views[conv], Query{Messages: byConv[conv]}))
+		q := Request{Query: Query{Messages: byConv[conv]}, Purpose: ForPerson}
+		return h.readFromStandIn(ctx, region, conv, h.belowHistoryStart(views[conv], q))
 	}
 	for _, answer := range fanout.Each(ctx, earlierTimeout, slices.Collect(maps.Keys(byConv)), read) {
 		standing := idsOf(slices.DeleteFunc(answer.Value.Events, (*event.Event).IsDeleted))

@@ -3,7 +3,6 @@ package link
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -55,42 +54,45 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		defer r.lookahead.endFetch()
 	}
 
-	q := history.Query{
-		Forward:       true,
-		After:         m.after,
-		Upto:          m.upto,
-		Limit:         knob.FetchedEvents.Or(maxFetchEvents),
-		Bytes:         maxFetchBytes,
-		AskedRegions:  []string{r.region.Name()},
-		AllowsTrimmed: true,
-	}
-	for more := !q.After.Covers(q.Upto); more; {
+	isLocalOnly := false
+	read := func(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
 		if readsAhead {
 			r.lookahead.keepRunning(r, m.waiting)
 		}
 
-		page, err := r.peer.page(ctx, m.conv, q)
-		if m.isReconciling && !q.LocalOnly && errors.Is(err, shard.ErrUnavailable) {
-			q.LocalOnly = true
-			continue
+		q.LocalOnly = isLocalOnly
+		request := history.Request{Query: q, AskedRegions: []string{r.region.Name()}}
+		page, err := r.peer.page(ctx, conv, request)
+		if m.isReconciling && !isLocalOnly && errors.Is(err, shard.ErrUnavailable) {
+			isLocalOnly = true
+			request.LocalOnly = true
+			page, err = r.peer.page(ctx, conv, request)
 		}
+		return r.region.History.FindMissingForLink(ctx, page, q), err
+	}
+
+	q := history.Query{
+		Forward: true,
+		After:   m.after,
+		Upto:    m.upto,
+		Limit:   knob.FetchedEvents.Or(maxFetchEvents),
+		Bytes:   maxFetchBytes,
+	}
+	if q.After.Covers(q.Upto) {
+		return nil
+	}
+	for page, err := range history.Pages(ctx, read, m.conv, q) {
 		if err != nil {
 			return err
 		}
 
-		page = r.region.History.FindMissingForLink(ctx, page, q)
-		more = page.More
-		if more && len(page.Events) == 0 {
-			return fmt.Errorf("%s sent an empty page but indicated that there are more", r.peer.name)
-		}
-
 		var items []*logpb.ReplicationItem
 		addLost := func(upto event.Cursor) {
-			if m.isKnownLost || q.After.Covers(upto) {
+			if m.isKnownLost || m.after.Covers(upto) {
 				return
 			}
 			r.log.Warn("events lost: no reachable region has them",
-				"conversation", m.conv, "have", q.After, "want", upto)
+				"conversation", m.conv, "have", m.after, "want", upto)
 			items = append(items, &logpb.ReplicationItem{
 				Lost: &logpb.LostEvents{Conv: m.conv[:], Heads: logpb.FromCursor(upto)},
 			})
@@ -99,10 +101,10 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		for _, e := range page.Events {
 			addLost(event.Cursor{}.With(e.Origin, e.Seq-1))
 			items = append(items, &logpb.ReplicationItem{Event: logpb.FromEvent(e)})
-			q.After = q.After.With(e.Origin, e.Seq)
+			m.after = m.after.With(e.Origin, e.Seq)
 		}
-		if !more {
-			addLost(q.Upto)
+		if !page.More {
+			addLost(m.upto)
 		}
 		if len(items) == 0 {
 			continue

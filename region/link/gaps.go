@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -28,7 +28,7 @@ func (l *Links) FillGaps(ctx context.Context, conv event.Conv, sources ...string
 
 	var holes []*logpb.Gap
 	for _, g := range snapshot.GetGaps() {
-		found, err := findHoles(ctx, own.ShardOf(conv), conv, g)
+		found, err := findHoles(ctx, own.History, conv, g)
 		if err != nil {
 			return err
 		}
@@ -52,7 +52,7 @@ func (l *Links) FillGaps(ctx context.Context, conv event.Conv, sources ...string
 
 // findHoles returns the parts of a gap whose events are really absent. A gap is never split, so it may span years of
 // events that needn't cross the link again.
-func findHoles(ctx context.Context, sh shard.Shard, conv event.Conv, g *logpb.Gap) (holes []*logpb.Gap, _ error) {
+func findHoles(ctx context.Context, h *history.History, conv event.Conv, g *logpb.Gap) (holes []*logpb.Gap, _ error) {
 	origin, after := g.GetOrigin(), g.GetAfter()
 	addHole := func(upto uint64) {
 		if upto > after {
@@ -60,14 +60,14 @@ func findHoles(ctx context.Context, sh shard.Shard, conv event.Conv, g *logpb.Ga
 		}
 	}
 
-	for more := true; more; {
-		page, err := sh.Page(ctx, conv, state.Query{
-			Forward: true,
-			After:   event.Cursor{}.With(origin, after),
-			Upto:    event.Cursor{}.With(origin, g.GetUpto()),
-			Limit:   maxFetchEvents,
-			Bytes:   maxFetchBytes,
-		})
+	q := history.Query{
+		Forward: true,
+		After:   event.Cursor{}.With(origin, after),
+		Upto:    event.Cursor{}.With(origin, g.GetUpto()),
+		Limit:   maxFetchEvents,
+		Bytes:   maxFetchBytes,
+	}
+	for page, err := range history.Pages(ctx, h.LogPage, conv, q) {
 		if err != nil {
 			return nil, err
 		}
@@ -76,7 +76,6 @@ func findHoles(ctx context.Context, sh shard.Shard, conv event.Conv, g *logpb.Ga
 			addHole(e.Seq - 1)
 			after = e.Seq
 		}
-		more = page.More && len(page.Events) > 0
 	}
 
 	addHole(g.GetUpto())

@@ -15,15 +15,9 @@ import (
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/transport"
-	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -341,27 +335,6 @@ func (l *Links) AssignHome(ctx context.Context, ownName, user, home string, lost
 	return first.home(ctx, &linkpb.HomeRequest{User: user, Assign: home})
 }
 
-// Page implements history.Remote.
-func (l *Links) Page(ctx context.Context, name string, conv event.Conv, q history.Query) (history.Page, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return history.Page{}, err
-	}
-	return p.page(ctx, conv, q)
-}
-
-// Read implements history.Remote.
-func (l *Links) Read(ctx context.Context, name string, conv event.Conv, q history.Query) (history.Page, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return history.Page{}, err
-	}
-
-	request := p.pageRequest(conv, q)
-	request.IsRead = true
-	return p.requestPage(ctx, request)
-}
-
 // Names implements peers.Links.
 func (l *Links) Names() []string { return slices.Sorted(maps.Keys(l.allPeers())) }
 
@@ -432,94 +405,4 @@ func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) 
 	defer cancel()
 	reply, err := p.client.Home(ctx, q)
 	return reply.GetHome(), p.fromStatus(err)
-}
-
-const (
-	// pageTimeout is how long a region may take to begin a page or a snapshot.
-	pageTimeout = time.Minute
-	// maxForwardedBytes bounds a page that this region reads on behalf of another region. An older node can't see that
-	// transfer's progress.
-	maxForwardedBytes = 64 << 10
-)
-
-func (p *peer) page(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
-	return p.requestPage(ctx, p.pageRequest(conv, q))
-}
-
-func (p *peer) pageRequest(conv event.Conv, q history.Query) *linkpb.PageRequest {
-	if len(q.AskedRegions) > 1 {
-		q.Bytes = min(cmp.Or(q.Bytes, maxForwardedBytes), maxForwardedBytes)
-	}
-	request := &linkpb.PageRequest{
-		Conv:          conv[:],
-		Forward:       q.Forward,
-		After:         logpb.FromCursor(q.After),
-		Upto:          logpb.FromCursor(q.Upto),
-		Bounded:       q.Upto != nil,
-		BeforeTs:      q.BeforeAt.Stamp.Packed(),
-		BeforeN:       uint32(q.BeforeAt.Stamp.N),
-		BeforeOrigin:  q.BeforeAt.Origin,
-		Limit:         uint32(q.Limit),
-		Bytes:         uint32(q.Bytes),
-		AskedRegions:  q.AskedRegions,
-		LocalOnly:     q.LocalOnly,
-		AllowsTrimmed: q.AllowsTrimmed,
-		Wanted:        logpb.FromIDs(q.Wanted),
-		Select:        uint32(q.Select),
-		ReactionsTo:   logpb.FromID(q.ReactionsTo),
-		ThreadOrigin:  q.Thread.Origin,
-		ThreadSeq:     q.Thread.Seq,
-		CountReplies:  q.CountReplies,
-		Messages:      logpb.FromIDs(q.Messages),
-	}
-	request.Region, request.Zones = p.ownRegion()
-	if !q.Before.IsZero() {
-		request.Before = &logpb.Pos{Origin: q.Before.Origin, Seq: q.Before.Seq}
-	}
-	return request
-}
-
-func (p *peer) requestPage(ctx context.Context, request *linkpb.PageRequest) (history.Page, error) {
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return history.Page{}, err
-	}
-	defer cancel()
-	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
-	defer stop()
-
-	reply, err := p.client.Page(ctx, request, rpc.ForwardedProgress{})
-	if err != nil {
-		return history.Page{}, p.fromStatus(err)
-	}
-	if request.GetThreadSeq() != 0 && reply.GetThreadSeq() == 0 {
-		return history.Page{}, fmt.Errorf("%w: %s runs an older version that does not support threads",
-			shard.ErrUnavailable, p.name)
-	}
-	if reply.GetSelect() != request.GetSelect() {
-		return history.Page{}, fmt.Errorf("%w: %s runs an older version that cannot page by messages",
-			shard.ErrUnavailable, p.name)
-	}
-
-	page := history.Page{
-		More:          reply.GetMore(),
-		IsCut:         reply.GetIsCut(),
-		IsFromReplica: reply.GetIsFromReplica(),
-		Thread:        event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
-		BeforeAt: event.Place{
-			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
-			Origin: reply.GetBeforeOrigin(),
-		},
-	}
-	for _, x := range reply.GetEvents() {
-		e, err := x.Event()
-		if err != nil {
-			return history.Page{}, fmt.Errorf("page from %s: %w", p.name, err)
-		}
-		page.Events = append(page.Events, e)
-	}
-	page.Replies = history.RepliesTo(page.Events, reply.GetReplies())
-	page.Threads = reply.GetThreads()
-	page.Changes, err = state.DecodeChanges(reply.GetChanges())
-	return page, err
 }

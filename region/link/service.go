@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc"
@@ -17,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -299,76 +297,6 @@ func (s *Service) Introduce(ctx context.Context, q *linkpb.IntroduceRequest) (*l
 		return nil, err
 	}
 	return snapshot, nil
-}
-
-// Page implements the gRPC service.
-func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.PageReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
-	conv, err := event.ConvFromBytes(q.GetConv())
-	if err != nil {
-		return nil, status.Error(codes.InvalidArgument, err.Error())
-	}
-
-	query := history.Query{
-		Forward:       q.GetForward(),
-		After:         logpb.ToCursor(q.GetAfter()),
-		Before:        event.ID{Origin: q.GetBefore().GetOrigin(), Seq: q.GetBefore().GetSeq()},
-		BeforeAt:      event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
-		Limit:         int(q.GetLimit()),
-		Bytes:         int(q.GetBytes()),
-		AskedRegions:  q.GetAskedRegions(),
-		LocalOnly:     q.GetLocalOnly(),
-		AllowsTrimmed: q.GetAllowsTrimmed(),
-		Wanted:        logpb.ToIDs(q.GetWanted()),
-		Select:        state.Selection(q.GetSelect()),
-		ReactionsTo:   logpb.ToID(q.GetReactionsTo()),
-		Thread:        event.ID{Origin: q.GetThreadOrigin(), Seq: q.GetThreadSeq()},
-		CountReplies:  q.GetCountReplies(),
-		Messages:      logpb.ToIDs(q.GetMessages()),
-	}
-	if q.GetBounded() {
-		query.Upto = append(event.Cursor{}, logpb.ToCursor(q.GetUpto())...)
-	}
-
-	read := s.region.History.Page
-	if q.GetIsRead() {
-		read = s.region.History.Read
-		ctx = shard.WithReader(ctx, "@"+strings.Join(query.AskedRegions, ",")) // a region takes turns like one user
-	}
-	page, err := read(ctx, conv, query)
-	if err != nil {
-		return nil, toStatus(err)
-	}
-
-	// An empty page needs no check. A region outside a pinned room's zone has none of its events or threads, and must
-	// be able to say so to a region that asks all others.
-	if len(page.Events)+len(page.Threads) > 0 {
-		if err := s.checkRequester(ctx, q, conv); err != nil {
-			return nil, err
-		}
-	}
-
-	reply := &linkpb.PageReply{
-		More:          page.More,
-		IsCut:         page.IsCut,
-		IsFromReplica: page.IsFromReplica,
-		BeforeTs:      page.BeforeAt.Stamp.Packed(),
-		BeforeN:       uint32(page.BeforeAt.Stamp.N),
-		BeforeOrigin:  page.BeforeAt.Origin,
-		Events:        make([]*logpb.Event, len(page.Events)),
-		ThreadOrigin:  page.Thread.Origin,
-		ThreadSeq:     page.Thread.Seq,
-		Replies:       page.ReplyCounts(),
-		Threads:       page.Threads,
-		Select:        q.GetSelect(),
-		Changes:       state.EncodeChanges(page.Changes),
-	}
-	for i, e := range page.Events {
-		reply.Events[i] = logpb.FromEvent(e)
-	}
-	return reply, nil
 }
 
 // Travel implements the gRPC service. It relays the frames of a roaming client.

@@ -82,19 +82,17 @@ func (w *writer) keepLeftovers(ctx context.Context, c *changes) error {
 // checkLeftovers has the writer delete the rows of a dropped replica, unless the history region lacks their content.
 // That region then copies it. Meanwhile, each check applies the conversation's deletions to the rows.
 func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *state.View) error {
-	more, err := w.s.hasOlderRows(ctx, view)
-	if err != nil {
+	if hasRows, err := w.s.hasOlderRows(ctx, view); err != nil {
 		return err
+	} else if !hasRows {
+		return w.leftovers.release(ctx, task.Conv)
 	}
 
 	needed := 0
-	for after := (event.Cursor{}); more; {
-		page, err := w.region.History.Page(ctx, task.Conv, olderQuery(view, after))
+	for page, err := range history.Pages(ctx, w.region.History.RawPage, task.Conv, olderQuery(view, nil)) {
 		if err != nil {
 			return err
 		}
-		after = pastPage(after, page)
-		more = page.More
 		task.pagesToRepeat++
 
 		if isLastCopy, err := w.hasLostEvents(ctx, task.Conv, page); err != nil {
@@ -117,9 +115,13 @@ func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *stat
 	if needed > 0 {
 		return fmt.Errorf("keeping a dropped replica's rows until %s has copied %d of them", view.HistoryRegion, needed)
 	}
+	return w.leftovers.release(ctx, task.Conv)
+}
 
+// release has the writer delete a conversation's rows.
+func (l *leftovers) release(ctx context.Context, conv event.Conv) error {
 	select {
-	case w.leftovers.unneeded <- task.Conv:
+	case l.unneeded <- conv:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()

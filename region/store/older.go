@@ -170,20 +170,28 @@ func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *sta
 	if view != nil && (isOwnedByLog || !view.NeedsReplica) { // history doesn't come to a region without members
 		after = after.Max(view.HistoryStart)
 	}
+	if view == nil || after.Covers(view.Head) {
+		return w.finishOlderTask(ctx, task, 0, isOwnedByLog)
+	}
 
-	var missing int64
 	var unanswered error
-	for more := view != nil && !after.Covers(view.Head); more; {
-		q := olderQuery(view, after)
-		page, err := w.region.History.Page(ctx, task.Conv, q)
+	read := func(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
+		page, err := w.region.History.RawPage(ctx, conv, q)
 		if err != nil {
-			return err
+			return page, err
 		}
 		page, err = w.region.History.FindMissing(ctx, page, q)
 		unanswered = cmp.Or(unanswered, err)
+		return page, nil
+	}
 
-		after = pastPage(after, page)
-		more = page.More
+	var missing int64
+	for page, err := range history.Pages(ctx, read, task.Conv, olderQuery(view, after)) {
+		if err != nil {
+			return err
+		}
+
+		after = page.Past(after)
 		missing += int64(len(history.TrimmedIDs(page.Events)))
 		if missing == 0 {
 			task.Done = after.String()
@@ -202,24 +210,9 @@ func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *sta
 	return w.finishOlderTask(ctx, task, missing, isOwnedByLog)
 }
 
-// olderQuery selects the next page of a conversation's events.
+// olderQuery selects a conversation's events after a cursor.
 func olderQuery(view *state.View, after event.Cursor) history.Query {
-	return history.Query{
-		Forward:       true,
-		After:         after,
-		Upto:          view.Head,
-		Limit:         pageEvents,
-		Bytes:         1 << 20,
-		AllowsTrimmed: true,
-	}
-}
-
-// pastPage advances a cursor past a forward page.
-func pastPage(after event.Cursor, page history.Page) event.Cursor {
-	for _, e := range page.Events {
-		after = after.With(e.Origin, e.Seq)
-	}
-	return after
+	return history.Query{Forward: true, After: after, Upto: view.Head, Limit: pageEvents, Bytes: 1 << 20}
 }
 
 // writeOlderEvents writes events, and a task's progress. Only the events without content replace rows, because the

@@ -25,7 +25,7 @@ func (*startOtherRegion) Names() []string { return []string{"eu-west"} }
 
 func (*startOtherRegion) Info(string) peers.Info { return peers.Info{} }
 
-func (o *startOtherRegion) Page(_ context.Context, _ string, _ event.Conv, q history.Query) (history.Page, error) {
+func (o *startOtherRegion) Page(_ context.Context, _ string, _ event.Conv, q history.Request) (history.Page, error) {
 	page := history.Page{}
 	for _, e := range o.said {
 		if e.Seq > q.After.Get(e.Origin) && e.Seq <= q.Upto.Get(e.Origin) {

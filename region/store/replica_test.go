@@ -200,7 +200,7 @@ type slowRegion struct {
 	isReady chan struct{}
 }
 
-func (o slowRegion) Page(ctx context.Context, name string, conv event.Conv, q history.Query) (history.Page, error) {
+func (o slowRegion) Page(ctx context.Context, name string, conv event.Conv, q history.Request) (history.Page, error) {
 	select {
 	case <-o.isReady:
 		return o.startOtherRegion.Page(ctx, name, conv, q)

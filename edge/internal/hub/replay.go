@@ -175,12 +175,11 @@ func (s *Subscriber) replay() {
 
 		p.isReading = true
 		q := history.Query{
-			Forward:     true,
-			After:       p.cursor,
-			Upto:        p.stopAt,
-			Limit:       knob.ReplayPageSize.Or(maxStepEvents),
-			Bytes:       s.queue.ReservePage(),
-			IsForPerson: true,
+			Forward: true,
+			After:   p.cursor,
+			Upto:    p.stopAt,
+			Limit:   knob.ReplayPageSize.Or(maxStepEvents),
+			Bytes:   s.queue.ReservePage(),
 		}
 		if p.stopAt == nil {
 			q.Member = s.User // refuses a user who was removed; events up to stopAt need no such check

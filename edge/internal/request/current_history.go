@@ -61,7 +61,7 @@ func renameBefore(err error, field string) error {
 type currentPage struct {
 	*wire.Page
 
-	read    readFunc // for the first entries
+	read    history.Reader // for the first entries
 	entries int
 	bytes   int // at least the size of the frame
 }

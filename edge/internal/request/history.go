@@ -76,11 +76,8 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 	return response, nil
 }
 
-// readFunc is History.Read or one of its variants.
-type readFunc func(context.Context, event.Conv, history.Query) (history.Page, error)
-
 // readerFor returns the function that reads a request's page.
-func readerFor(s *Session, f *wire.History) readFunc {
+func readerFor(s *Session, f *wire.History) history.Reader {
 	if f.LocalOnly {
 		return s.Region.History.ReadLocal
 	}
@@ -138,7 +135,7 @@ func getMessage(ctx context.Context, s *Session, f *wire.History) (wire.ServerFr
 
 // pageOfMessages responds with up to limit of the messages in ids, with their latest text and without deleted ones.
 func pageOfMessages(
-	ctx context.Context, s *Session, read readFunc, re uint64, conv event.Conv, ids []event.ID, limit int,
+	ctx context.Context, s *Session, read history.Reader, re uint64, conv event.Conv, ids []event.ID, limit int,
 ) (wire.ServerFrame, error) {
 	query := history.Query{Messages: ids, Limit: limit, Bytes: s.Queues.PageBytes(), Member: s.User}
 	page, err := read(ctx, conv, query)

@@ -85,7 +85,8 @@ func TestRoomsOfAllRegionsAreListedJoinedAndDeleted(t *testing.T) {
 		cc.start()
 		cc.waitForRole(tea, "cid", "")
 		aa.waitForSettings(tea, (*logpb.RoomSettings).IsDeleted)
-		page, err := aa.History.Page(w.ctx, tea.id, history.Query{Limit: 10, AskedRegions: []string{"cc"}})
+		request := history.Request{Query: history.Query{Limit: 10}, AskedRegions: []string{"cc"}}
+		page, err := aa.History.Answer(w.ctx, tea.id, request)
 		require.NoError(t, err, "a region that still fetches events must not wait for them")
 		require.Empty(t, page.Events)
 	})

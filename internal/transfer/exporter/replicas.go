@@ -184,8 +184,11 @@ func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out even
 		return out, problem.Errorf(wire.CodeNotFound,
 			"%s has no replica for %s", ex.RegionName, regioncall.AskingRegion(ctx))
 	}
+	if v.Settings.IsDeleted() { // or hidden
+		return eventPage{After: req.After}, nil
+	}
+
 	q := history.Query{Forward: true, After: after, Upto: upto, Limit: pageEvents, Bytes: pageBytes}
-	q.IsForPerson = true
 	page, err := ex.Region.History.Page(ctx, conv, q)
 	if err != nil {
 		return out, err
@@ -195,7 +198,6 @@ func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out even
 		return out, err
 	}
 	for _, e := range page.Events {
-		after = after.With(e.Origin, e.Seq)
 		if e.Kind == event.KindLost {
 			out.Lost++
 			continue
@@ -217,7 +219,7 @@ func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out even
 			out.Events = append(out.Events, x)
 		}
 	}
-	out.After, out.More = after.String(), page.More
+	out.After, out.More = page.Past(after).String(), page.More
 	return out, nil
 }
 

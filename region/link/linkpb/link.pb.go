@@ -1331,10 +1331,10 @@ type PageRequest struct {
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                       // as in ReadRequest
 	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
 	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // content that is missing from the database is no error; earlier versions ignore it
-	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Query; earlier versions ignore it
+	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Request; earlier versions ignore it
 	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                                    // a state.Selection
 	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
-	IsRead        bool                   `protobuf:"varint,4000,opt,name=is_read,json=isRead,proto3" json:"is_read,omitempty"` // for History.Read, whose page may end early; earlier versions ignore it
+	Purpose       *uint32                `protobuf:"varint,4000,opt,name=purpose,proto3,oneof" json:"purpose,omitempty"` // a history.Purpose; earlier versions neither set nor read it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1530,11 +1530,11 @@ func (x *PageRequest) GetReactionsTo() *logpb.Pos {
 	return nil
 }
 
-func (x *PageRequest) GetIsRead() bool {
-	if x != nil {
-		return x.IsRead
+func (x *PageRequest) GetPurpose() uint32 {
+	if x != nil && x.Purpose != nil {
+		return *x.Purpose
 	}
-	return false
+	return 0
 }
 
 type PageReply struct {
@@ -2387,7 +2387,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
 	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\xad\x06\n" +
+	"\x04home\x18\x01 \x01(\tR\x04home\"\xbf\x06\n" +
 	"\vPageRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
@@ -2414,8 +2414,10 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\x12+\n" +
 	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\x12\x18\n" +
-	"\ais_read\x18\xa0\x1f \x01(\bR\x06isRead\"\xce\x03\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\x12\x1e\n" +
+	"\apurpose\x18\xa0\x1f \x01(\rH\x00R\apurpose\x88\x01\x01B\n" +
+	"\n" +
+	"\b_purpose\"\xce\x03\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -2665,6 +2667,7 @@ func file_region_link_linkpb_link_proto_init() {
 	}
 	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[13].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -1345,13 +1345,8 @@ func (m *PageRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
-	if m.IsRead {
-		i--
-		if m.IsRead {
-			dAtA[i] = 1
-		} else {
-			dAtA[i] = 0
-		}
+	if m.Purpose != nil {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(*m.Purpose))
 		i--
 		dAtA[i] = 0x1
 		i--
@@ -2959,8 +2954,8 @@ func (m *PageRequest) SizeVT() (n int) {
 		l = m.ReactionsTo.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
-	if m.IsRead {
-		n += 4
+	if m.Purpose != nil {
+		n += 3 + protohelpers.SizeOfVarint(uint64(*m.Purpose))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -7067,9 +7062,9 @@ func (m *PageRequest) UnmarshalVT(dAtA []byte) error {
 			iNdEx = postIndex
 		case 4000:
 			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field IsRead", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field Purpose", wireType)
 			}
-			var v int
+			var v uint32
 			for shift := uint(0); ; shift += 7 {
 				if shift >= 64 {
 					return protohelpers.ErrIntOverflow
@@ -7079,12 +7074,12 @@ func (m *PageRequest) UnmarshalVT(dAtA []byte) error {
 				}
 				b := dAtA[iNdEx]
 				iNdEx++
-				v |= int(b&0x7F) << shift
+				v |= uint32(b&0x7F) << shift
 				if b < 0x80 {
 					break
 				}
 			}
-			m.IsRead = bool(v != 0)
+			m.Purpose = &v
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
