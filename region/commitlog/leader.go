@@ -56,6 +56,9 @@ type LeaderView struct {
 	shard *Shard
 }
 
+// PartialReplicas returns the replicas that may have begun to need a backfill.
+func (l LeaderView) PartialReplicas() *state.PartialReplicas { return &l.shard.state.Partial }
+
 // Leader returns the shard if this voter leads it, and otherwise a *NotLeader.
 func (s *Shard) Leader() (*Leader, error) {
 	if l := s.currentLeader(); l != nil {

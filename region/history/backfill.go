@@ -1,92 +1,20 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/parley-chat/parley/internal/util/knob"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-const (
-	// maxBackfillChanges bounds the events and the members that they name in one entry, unless a single event names
-	// more. The shard's other commands wait while the entry is applied, for a few milliseconds.
-	maxBackfillChanges = 200
-	// pendingPage is how many requested backfills are listed at a time.
-	pendingPage = 1000
-)
-
-var backfillJob = job.Job{
-	Name:       "backfill",
-	Failure:    "cannot backfill: retrying",
-	Interval:   250 * time.Millisecond,
-	MaxBackoff: 250 * time.Millisecond, // the queue backs off, and only for the conversations that fail
-}
-
-// Backfill copies events from below the history starts of conversations to this region, for example after a move.
-// It works on the shards that this node leads, until ctx is done.
-func (h *History) Backfill(ctx context.Context, jobs *job.Runner) {
-	jobs.Leadership.RunPerShard(ctx, len(h.shards), func(ctx context.Context, number int) {
-		queue := NewBackfillQueue(h.backfillRequested)
-		defer queue.Wait()
-
-		var after event.Conv
-		jobs.Run(ctx, backfillJob, func(ctx context.Context) (err error) {
-			after, err = queuePending(ctx, h.shards[number], queue, after)
-			return cmp.Or(err, queue.Err())
-		}, "shard", number)
-	})
-}
-
-// queuePending queues a page of the backfills that a shard has requested. It returns where the next page starts.
-func queuePending(ctx context.Context, sh shard.Shard, queue *BackfillQueue, after event.Conv) (event.Conv, error) {
-	var convs []event.Conv
-	err := sh.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
-		convs, err = l.PendingBackfillsAfter(after, pendingPage)
-		return err
-	})
-	if err != nil {
-		return after, err
-	}
-
-	for _, conv := range convs {
-		if queue.Has(conv) {
-			continue
-		}
-
-		c, err := sh.Conversation(ctx, conv)
-		if err != nil {
-			return conv, err
-		}
-		if c != nil {
-			queue.Add(ctx, conv, c.HistoryRegion) // if the queue is full, the next pass finds it again
-		}
-	}
-
-	if len(convs) < pendingPage {
-		return event.Conv{}, nil
-	}
-	return convs[len(convs)-1], nil
-}
-
-// backfillRequested is the BackfillStep for the backfills that the log has requested. An interrupted backfill keeps the
-// pages that it has copied.
-func (h *History) backfillRequested(ctx context.Context, conv event.Conv) (hasMore bool, err error) {
-	sh := h.shards.Of(conv)
-	c, err := sh.Conversation(ctx, conv)
-	if err != nil || c == nil || !c.NeedsBackfill {
-		return false, err
-	}
-	return true, h.BackfillPage(ctx, sh, c)
-}
+// maxBackfillChanges bounds the events and the members that they name in one entry, unless a single event names more.
+// The shard's other commands wait while the entry is applied, for a few milliseconds.
+const maxBackfillChanges = 200
 
 // BackfillPage copies the latest events below a conversation's history start.
 func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.View) error {

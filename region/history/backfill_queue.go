@@ -11,116 +11,153 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// stepTimeout is how long a step may make no progress. It outlasts the timeouts of the step's own requests, whose
-// errors are more specific.
-const stepTimeout = 3 * time.Minute
+const (
+	// stepTimeout is how long a step may make no progress. It outlasts the timeouts of the step's own requests, whose
+	// errors are more specific.
+	stepTimeout = 3 * time.Minute
+	// maxQueuedBackfills is how many conversations a backfillQueue holds for each history region and urgency.
+	maxQueuedBackfills = 10_000
+)
 
-// MaxQueuedBackfills is how many conversations a BackfillQueue holds for each history region.
-const MaxQueuedBackfills = 10_000
+// urgency says whether something depends on a backfill.
+type urgency int
 
-// BackfillStep copies the next page of a conversation. It returns false once there is nothing left to copy.
-type BackfillStep func(context.Context, event.Conv) (hasMore bool, err error)
+const (
+	requested urgency = iota
+	inBackground
+)
 
-// BackfillQueue runs the backfills of one shard side by side. Each history region has a lane, in
-// which its conversations take turns a page at a time. A conversation that fails moves to that region's lane for
-// retries, until it succeeds again. A BackfillQueue is safe for concurrent use.
-type BackfillQueue struct {
-	step    BackfillStep
+// backfill is a task in a backfillQueue.
+type backfill struct {
+	conv    event.Conv
+	urgency urgency
+}
+
+// backfillStep copies the next page of a conversation. It returns false once there is nothing left to copy.
+type backfillStep func(context.Context, backfill) (hasMore bool, err error)
+
+// backfillQueue runs the backfills of one shard side by side. Each history region has a lane for each urgency, in which
+// conversations take turns a page at a time. A conversation that fails moves to a lane for retries, until it succeeds
+// again. A backfillQueue is safe for concurrent use.
+type backfillQueue struct {
+	ctx     context.Context // a lifetime
+	step    backfillStep
 	running sync.WaitGroup
 
 	mu     sync.Mutex
-	lanes  map[lane][]event.Conv // the waiting conversations of each lane that has a goroutine
-	queued map[event.Conv]bool
-	counts map[string]int       // of the queued conversations, by history region
-	failed map[event.Conv]error // the queued conversations whose latest step has failed
+	lanes  map[lane][]backfill // the waiting tasks of each lane that has a goroutine
+	queued map[backfill]bool   // true if it was added again, so that a step in progress isn't its last
+	counts map[lane]int        // of the queued tasks, by the lane in which they began
+	failed map[backfill]error  // the queued tasks whose latest step has failed
 }
 
 type lane struct {
 	region  string
+	urgency urgency
 	isRetry bool
 }
 
-// NewBackfillQueue returns an empty queue.
-func NewBackfillQueue(step BackfillStep) *BackfillQueue {
-	return &BackfillQueue{
+// newBackfillQueue returns an empty queue, which works until ctx ends.
+func newBackfillQueue(ctx context.Context, step backfillStep) *backfillQueue {
+	return &backfillQueue{
+		ctx:    ctx,
 		step:   step,
-		lanes:  make(map[lane][]event.Conv),
-		queued: make(map[event.Conv]bool),
-		counts: make(map[string]int),
-		failed: make(map[event.Conv]error),
+		lanes:  make(map[lane][]backfill),
+		queued: make(map[backfill]bool),
+		counts: make(map[lane]int),
+		failed: make(map[backfill]error),
 	}
 }
 
-// Add queues a conversation, unless it is queued already. The work continues until ctx ends, which must be the same in
-// all calls. Add returns false if the queue is full, and the caller must then offer the conversation again later.
-func (q *BackfillQueue) Add(ctx context.Context, conv event.Conv, historyRegion string) bool {
+// add queues a task, unless it is queued already. If it returns false, the caller must offer the task again later.
+func (q *backfillQueue) add(task backfill, historyRegion string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if !q.queued[conv] && q.counts[historyRegion] < MaxQueuedBackfills {
-		q.queued[conv] = true
-		q.counts[historyRegion]++
-		q.pushLocked(ctx, lane{region: historyRegion}, conv)
+
+	_, isQueued := q.queued[task]
+	if !isQueued {
+		l := lane{region: historyRegion, urgency: task.urgency}
+		if q.counts[l] >= maxQueuedBackfills || q.ctx.Err() != nil {
+			return false
+		}
+		q.counts[l]++
+		q.pushLocked(l, task)
 	}
-	return q.queued[conv]
+
+	q.queued[task] = isQueued
+	return true
 }
 
-// Has reports whether a conversation is queued.
-func (q *BackfillQueue) Has(conv event.Conv) bool {
+func (q *backfillQueue) has(task backfill) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queued[conv]
+	_, isQueued := q.queued[task]
+	return isQueued
 }
 
-// Len returns the number of queued conversations.
-func (q *BackfillQueue) Len() int {
+func (q *backfillQueue) lenOf(u urgency) (count int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return len(q.queued)
+	for l, n := range q.counts {
+		if l.urgency == u {
+			count += n
+		}
+	}
+	return count
 }
 
-// Err returns the error of a conversation that is being retried, or nil if there is none.
-func (q *BackfillQueue) Err() error {
+// errOf returns the error of a task that is being retried, or nil if there is none.
+func (q *backfillQueue) errOf(u urgency) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for conv, err := range q.failed {
-		return fmt.Errorf("%s (failing conversations: %d): %w", conv, len(q.failed), err)
+	for task, err := range q.failed {
+		if task.urgency == u {
+			return fmt.Errorf("%s (failing conversations: %d): %w", task.conv, len(q.failed), err)
+		}
 	}
 	return nil
 }
 
-// Wait returns when the queue is empty, or has stopped because its context has ended.
-func (q *BackfillQueue) Wait() { q.running.Wait() }
-
-func (q *BackfillQueue) pushLocked(ctx context.Context, l lane, conv event.Conv) {
-	waiting, isRunning := q.lanes[l]
-	q.lanes[l] = append(waiting, conv)
-	if !isRunning {
-		q.running.Go(func() { q.run(ctx, l) })
+// wait returns when the queue is empty, or has stopped because its context has ended.
+func (q *backfillQueue) wait() {
+	q.mu.Lock()
+	isRunning := len(q.lanes) > 0
+	q.mu.Unlock()
+	if isRunning {
+		q.running.Wait()
 	}
 }
 
-// run works on a lane until it is empty. In each round, every conversation gets one step.
-func (q *BackfillQueue) run(ctx context.Context, l lane) {
+func (q *backfillQueue) pushLocked(l lane, task backfill) {
+	waiting, isRunning := q.lanes[l]
+	q.lanes[l] = append(waiting, task)
+	if !isRunning {
+		q.running.Go(func() { q.run(l) })
+	}
+}
+
+// run works on a lane until it is empty. In each round, every task gets one step.
+func (q *backfillQueue) run(l lane) {
 	delays := retry.New(100*time.Millisecond, 10*time.Second)
 	for round := q.takeRound(l); len(round) > 0; round = q.takeRound(l) {
 		if l.isRetry {
-			delays.Wait(ctx)
+			delays.Wait(q.ctx)
 		}
 
-		for _, conv := range round {
-			if ctx.Err() != nil {
+		for _, task := range round {
+			if q.ctx.Err() != nil {
 				return
 			}
-			stepCtx, cancel := progress.WithTimeout(ctx, stepTimeout)
-			hasMore, err := q.step(stepCtx, conv)
+			ctx, cancel := progress.WithTimeout(q.ctx, stepTimeout)
+			hasMore, err := q.step(ctx, task)
 			cancel()
-			q.finishStep(ctx, l.region, conv, hasMore, err)
+			q.finishStep(l, task, hasMore, err)
 		}
 	}
 }
 
-// takeRound removes and returns the conversations that wait in a lane. If there are none, it closes the lane.
-func (q *BackfillQueue) takeRound(l lane) []event.Conv {
+// takeRound removes and returns the tasks that wait in a lane. If there are none, it closes the lane.
+func (q *backfillQueue) takeRound(l lane) []backfill {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	round := q.lanes[l]
@@ -131,19 +168,21 @@ func (q *BackfillQueue) takeRound(l lane) []event.Conv {
 	return round
 }
 
-func (q *BackfillQueue) finishStep(ctx context.Context, region string, conv event.Conv, hasMore bool, err error) {
+func (q *backfillQueue) finishStep(l lane, task backfill, hasMore bool, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	delete(q.failed, conv)
+	delete(q.failed, task)
+	l.isRetry = err != nil
 	switch {
 	case err != nil:
-		q.failed[conv] = err
-		q.pushLocked(ctx, lane{region: region, isRetry: true}, conv)
-	case hasMore:
-		q.pushLocked(ctx, lane{region: region}, conv)
+		q.failed[task] = err
+		q.pushLocked(l, task)
+	case hasMore || q.queued[task]:
+		q.queued[task] = false
+		q.pushLocked(l, task)
 	default:
-		delete(q.queued, conv)
-		q.counts[region]--
+		delete(q.queued, task)
+		q.counts[l]--
 	}
 }

@@ -1,4 +1,4 @@
-package history_test
+package history
 
 import (
 	"context"
@@ -12,15 +12,14 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
 )
 
 func TestNoBackfillHoldsUpAnother(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		hung, endless, wanted := event.NewRoom(), event.NewRoom(), event.NewRoom()
 		done := make(chan struct{})
-		queue := history.NewBackfillQueue(func(ctx context.Context, conv event.Conv) (bool, error) {
-			switch conv {
+		queue := newBackfillQueue(t.Context(), func(ctx context.Context, task backfill) (bool, error) {
+			switch task.conv {
 			case hung:
 				<-ctx.Done()
 				return false, ctx.Err()
@@ -33,20 +32,21 @@ func TestNoBackfillHoldsUpAnother(t *testing.T) {
 			retry.Sleep(ctx, time.Minute)
 			return false, errors.New("timed out")
 		})
-		ctx, cancel := context.WithCancel(t.Context())
-		defer queue.Wait()
-		defer cancel()
+		t.Cleanup(queue.wait)
 
-		queue.Add(ctx, hung, "bb")
-		queue.Add(ctx, endless, "cc")
+		queue.add(backfill{hung, requested}, "bb")
+		queue.add(backfill{endless, requested}, "cc")
 		for range 20 {
-			queue.Add(ctx, event.NewRoom(), "cc")
+			queue.add(backfill{event.NewRoom(), requested}, "cc")
 		}
 		time.Sleep(time.Hour) // virtual time
-		require.ErrorContains(t, queue.Err(), "(failing conversations: 21)")
+		require.ErrorContains(t, queue.errOf(requested), "(failing conversations: 21)")
 
+		for range 20 {
+			queue.add(backfill{event.NewRoom(), inBackground}, "cc")
+		}
 		added := time.Now()
-		queue.Add(ctx, wanted, "cc")
+		queue.add(backfill{wanted, requested}, "cc")
 		<-done
 		require.LessOrEqual(t, time.Since(added), 2*time.Second, "it waits only for pages of the endless one")
 	})
@@ -55,7 +55,7 @@ func TestNoBackfillHoldsUpAnother(t *testing.T) {
 func TestFailedBackfillIsRetriedUntilItSucceeds(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		conv, steps := event.NewRoom(), 0
-		queue := history.NewBackfillQueue(func(context.Context, event.Conv) (bool, error) {
+		queue := newBackfillQueue(t.Context(), func(context.Context, backfill) (bool, error) {
 			steps++
 			if steps <= 3 {
 				return false, errors.New("unreachable")
@@ -63,32 +63,48 @@ func TestFailedBackfillIsRetriedUntilItSucceeds(t *testing.T) {
 			return steps < 5, nil
 		})
 
-		queue.Add(t.Context(), conv, "bb")
-		queue.Add(t.Context(), conv, "bb")
-		queue.Wait()
+		queue.add(backfill{conv, requested}, "bb")
+		queue.add(backfill{conv, requested}, "bb")
+		queue.wait()
 
 		require.Equal(t, 5, steps)
-		require.NoError(t, queue.Err())
-		require.False(t, queue.Has(conv))
+		require.NoError(t, queue.errOf(requested))
+		require.False(t, queue.has(backfill{conv, requested}))
 	})
 }
 
 func TestBackfillFailsOnceItMakesNoProgress(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		hangsAt := time.Now().Add(time.Hour)
-		queue := history.NewBackfillQueue(func(ctx context.Context, _ event.Conv) (bool, error) {
+		queue := newBackfillQueue(t.Context(), func(ctx context.Context, _ backfill) (bool, error) {
 			for time.Now().Before(hangsAt) && retry.Sleep(ctx, time.Minute) {
 				progress.Report(ctx)
 			}
 			<-ctx.Done()
 			return false, ctx.Err()
 		})
-		t.Cleanup(queue.Wait)
+		t.Cleanup(queue.wait)
 
-		queue.Add(t.Context(), event.NewRoom(), "bb")
+		queue.add(backfill{event.NewRoom(), requested}, "bb")
 		time.Sleep(time.Hour) // virtual time
-		require.NoError(t, queue.Err())
+		require.NoError(t, queue.errOf(requested))
 		time.Sleep(5 * time.Minute) // virtual time
-		require.ErrorIs(t, queue.Err(), context.DeadlineExceeded)
+		require.ErrorIs(t, queue.errOf(requested), context.DeadlineExceeded)
 	})
+}
+
+func TestBackfillThatIsAddedDuringItsLastStepGetsAnother(t *testing.T) {
+	steps := 0
+	var queue *backfillQueue
+	queue = newBackfillQueue(t.Context(), func(_ context.Context, task backfill) (bool, error) {
+		steps++
+		if steps == 1 {
+			queue.add(task, "bb")
+		}
+		return false, nil
+	})
+
+	queue.add(backfill{event.NewRoom(), inBackground}, "bb")
+	queue.wait()
+	require.Equal(t, 2, steps)
 }

@@ -31,6 +31,16 @@ type Database interface {
 	IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, error)
 	// OlderPage returns the latest events that the database has below a history start, at most limit of them.
 	OlderPage(ctx context.Context, view *state.View, limit int) (Page, error)
+
+	// IsReady reports whether this node has begun to write a shard's rows, since the latest restore if there was one.
+	// The two methods below need that.
+	IsReady(shard int) bool
+	// AwaitBackfill waits until the database can take the next page of a partial replica, and reports whether it needs
+	// one.
+	AwaitBackfill(ctx context.Context, shard int, view *state.View) (isNeeded bool, err error)
+	// Examine brings the events that only the database has into the log, for the conversations that a sweep has found.
+	// former has the former replicas among them.
+	Examine(ctx context.Context, shard int, found []state.Incomplete, former map[event.Conv]*state.View) error
 }
 
 // Content is the text, data and files of an event.

@@ -22,7 +22,7 @@
 //   - A backfill records an event as lost only after all regions and the database have confirmed that they lack it.
 //     That includes the regions that are missing from links, until an operator removes them.
 //   - Backfills take turns a page at a time. A backfill isn't delayed by failing backfills or by other history regions,
-//     unless MaxQueuedBackfills from the same region are failing.
+//     unless maxQueuedBackfills from the same region are failing.
 //   - Content that is missing from the database is read from any region that has it. Once all have responded without
 //     it, readers get a lost event. Other replicas get the trimmed event instead, never an empty or deleted one.
 //   - If a user's new home has received such an event, the former home keeps its replica until the new home has
@@ -34,5 +34,6 @@
 //
 // # Ownership
 //
-// History has no locks. After SetDatabase and SetLogger it is safe for concurrent use.
+// After SetDatabase and SetLogger, a History is safe for concurrent use. backfiller.taking is locked before
+// backfillQueue.mu.
 package history

@@ -34,6 +34,8 @@ type History struct {
 	log        *slog.Logger
 	missingLog rate.Sometimes // limits the log messages about content that is copied as missing
 
+	backfillers []atomic.Pointer[backfiller] // by shard; nil unless this node leads it
+
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
 }
@@ -41,12 +43,13 @@ type History struct {
 // New returns the History of the named region.
 func New(name string, shards shard.Set, p *peers.Peers, remote Remote) *History {
 	return &History{
-		name:       name,
-		shards:     shards,
-		peers:      p,
-		remote:     remote,
-		log:        slog.New(slog.DiscardHandler),
-		missingLog: rate.Sometimes{Interval: time.Minute},
+		name:        name,
+		shards:      shards,
+		peers:       p,
+		remote:      remote,
+		backfillers: make([]atomic.Pointer[backfiller], len(shards)),
+		log:         slog.New(slog.DiscardHandler),
+		missingLog:  rate.Sometimes{Interval: time.Minute},
 	}
 }
 

@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"strconv"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/job"
 )
 
 // eventsRead returns how many rows of events all sessions have read. They report that as they end, so the store must be
@@ -66,38 +68,19 @@ func newLateReplica(t *testing.T) *movingReplica {
 	return r
 }
 
-// manualBackfills returns backfills without a job, whose steps do nothing but wait for release.
-func (r *movingReplica) manualBackfills(release <-chan struct{}) *backfills {
-	queue := history.NewBackfillQueue(func(ctx context.Context, _ event.Conv) (bool, error) {
-		select {
-		case <-release:
-		case <-ctx.Done():
-		}
-		return false, nil
-	})
-	r.t.Cleanup(queue.Wait)
-	return &backfills{w: &writer{s: r.store, shard: r.ShardOf(r.conv)}, queue: queue, ctx: r.t.Context()}
+// runBackfills runs the region's backfills until the test ends.
+func (r *movingReplica) runBackfills() {
+	var running sync.WaitGroup
+	running.Go(func() { r.History.Backfill(r.t.Context(), &job.Runner{Leadership: r.log.Leads, Logger: r.cfg.Logger}) })
+	r.t.Cleanup(running.Wait)
 }
 
-func TestBackfillThatFindsTheQueueFullIsQueuedLater(t *testing.T) {
-	t.Parallel()
-	r, release := newLateReplica(t), make(chan struct{})
-	b := r.manualBackfills(release)
-	for range history.MaxQueuedBackfills {
-		b.add(event.NewRoom(), "eu-west")
-	}
-
-	require.NoError(t, b.check(t.Context()))
-	require.False(t, b.queue.Has(r.conv))
-	require.True(t, b.queue.Add(t.Context(), event.NewRoom(), "ap-south"), "each region has its own limit")
-
-	for range history.MaxQueuedBackfills + 1 {
-		release <- struct{}{}
-	}
-	b.queue.Wait()
-	require.NoError(t, b.check(t.Context()))
-	require.True(t, b.queue.Has(r.conv))
-	require.Zero(t, b.missed.Load())
+// awaitBackfills waits until a shard has a number of pending backfills.
+func (r *movingReplica) awaitBackfills(shard, want int) {
+	require.Eventually(r.t, func() bool {
+		count, isKnown := r.History.PendingBackfills(r.t.Context(), shard)
+		return isKnown && count == want
+	}, time.Minute, time.Millisecond)
 }
 
 func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
@@ -107,27 +90,30 @@ func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
 	r.written(r.store)
 	rows(t, r.url, "ALTER TABLE events RENAME TO unreadable")
 
-	b := r.manualBackfills(nil)
-	require.NoError(t, b.sweep(t.Context()))
-	require.False(t, b.queue.Has(r.conv))
+	r.runBackfills()
+	r.awaitBackfills(r.conv.Shard(len(r.Shards())), 0)
 }
 
 func TestSweepStartsAgainAfterARestoreButNotAfterAnError(t *testing.T) {
 	t.Parallel()
 	r := newMovingReplica(t, state.Version, 1)
 	w := (*r.store.writers.Load())[r.conv.Shard(len(r.Shards()))]
-	first := w.backfills.Load()
+	r.runBackfills()
+	r.awaitBackfills(w.number, 0)
 
 	rows(t, r.url, "ALTER TABLE events RENAME TO unwritable")
 	r.say(r.conv, "ann", "four")
 	require.Eventually(t, func() bool { return w.failure.Load() != nil }, time.Minute, time.Millisecond)
+	r.awaitBackfills(w.number, 0)
 	rows(t, r.url, "ALTER TABLE unwritable RENAME TO events")
 	r.written(r.store)
-	require.Same(t, first, w.backfills.Load())
 
-	rows(t, r.url, "DELETE FROM written")
+	// A sweep can't end while it fails to look for this former replica.
+	r.drop()
 	r.written(r.store)
-	require.NotSame(t, first, w.backfills.Load())
+	rows(t, r.url, "ALTER TABLE conversations RENAME TO unreadable")
+	rows(t, r.url, "DELETE FROM written")
+	r.awaitBackfills(w.number, 1)
 }
 
 func TestNewAndReturningReplicasAreCopiedOnlyThroughTheLog(t *testing.T) {
@@ -179,6 +165,7 @@ func TestMetricShowsWhenTheBackfillsAreComplete(t *testing.T) {
 	r := newLateReplica(t)
 	others := slowRegion{r.others, make(chan struct{})}
 	r.Region = region.New("us-east", r.Shards(), others)
+	r.History.SetDatabase(r.store)
 	registry := prometheus.NewPedanticRegistry()
 	registry.MustRegister(r.store)
 	isComplete := func() bool {
@@ -192,10 +179,9 @@ func TestMetricShowsWhenTheBackfillsAreComplete(t *testing.T) {
 	}
 
 	r.store.Follow(r.Region, r.log.Leads)
-	for _, w := range *r.store.writers.Load() {
-		hasSwept := func() bool { b := w.backfills.Load(); return b != nil && b.missed.Load() == 0 }
-		require.Eventually(t, hasSwept, time.Minute, time.Millisecond)
-	}
+	r.runBackfills()
+	r.awaitBackfills(1-r.conv.Shard(2), 0)
+	r.awaitBackfills(r.conv.Shard(2), 1)
 	require.False(t, isComplete())
 
 	close(others.isReady)

@@ -55,7 +55,6 @@ func BenchmarkWrite(b *testing.B) {
 		for i, sh := range us.Shards() {
 			w := &writer{s: st, region: us.Region, number: i, shard: shard.Shard{Client: finite{sh}}, log: us.cfg.Logger, olderEventsAdded: make(chan struct{}, 1)}
 			require.ErrorIs(b, w.follow(b.Context()), errEnd)
-			w.stopBackfills()
 		}
 		writing += time.Since(start)
 		require.NoError(b, st.Close())

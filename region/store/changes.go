@@ -32,10 +32,8 @@ type changes struct {
 	dropped         []event.Conv // conversations to delete, before the other changes are written
 	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
 	withDeletions []event.Conv
-	// partial has the history region of each replica with a history start whose members have changed.
-	partial map[event.Conv]string
-	homes   map[string]*logpb.UserHome
-	records recordColumns
+	homes         map[string]*logpb.UserHome
+	records       recordColumns
 
 	// toCopyAgain has the conversations whose events are to be compared with the partition, from the first one on.
 	toCopyAgain map[event.Conv]struct{}
@@ -70,7 +68,6 @@ func newChanges(region string) *changes {
 		convs:   make(map[event.Conv]conversationName),
 		members: make(map[memberID]*event.Member),
 		marks:   make(map[memberID]event.Cursor),
-		partial: make(map[event.Conv]string),
 		homes:   make(map[string]*logpb.UserHome),
 
 		toCopyAgain: make(map[event.Conv]struct{}),
@@ -137,10 +134,6 @@ func (c *changes) changeMembers(
 		return err
 	}
 	hasOlderEvents := view != nil && len(view.HistoryStart) > 0 // another region had a replica before this one
-	if hasOlderEvents && view.NeedsReplica {
-		c.partial[conv] = view.HistoryRegion
-	}
-
 	isNewReplica := e == nil || (hasOlderEvents && view.HistoryStart.Covers(info.Head))
 	if hasOlderEvents && isNewReplica && !slices.Contains(c.withOlderEvents, conv) {
 		c.withOlderEvents = append(c.withOlderEvents, conv)

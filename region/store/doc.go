@@ -56,7 +56,7 @@
 //
 // # Ownership
 //
-// A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy,
-// backfill and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also
+// A Store owns its connection pool. For each shard that this node leads, one goroutine writes rows, and others copy
+// and expire older events, retry a restore, trim the log, and watch the backlog. The leader of shard 0 also
 // rotates keys. One goroutine checks for locks while operations are slow. Close ends them all.
 package store

@@ -62,7 +62,7 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
 		to <- prometheus.MustNewConstMetric(missingEvents, prometheus.GaugeValue, float64(b.Missing), shard)
-		if count, isKnown := w.pendingBackfills(ctx); isKnown {
+		if count, isKnown := w.region.History.PendingBackfills(ctx, i); isKnown {
 			to <- prometheus.MustNewConstMetric(backfillsPending, prometheus.GaugeValue, float64(count), shard)
 		}
 	}

@@ -150,8 +150,8 @@ func (w *writer) runOlderTask(ctx context.Context, task *olderTask) error {
 	} else {
 		err = w.copyOlderEvents(ctx, task, view, isOwnedByLog)
 	}
-	if err == nil && isOwnedByLog && view != nil && len(view.HistoryStart) > 0 {
-		w.backfills.Load().add(view.ID, view.HistoryRegion) // the log takes over any older rows that remain
+	if err == nil && isOwnedByLog && view != nil {
+		w.region.History.QueueBackfill(view) // the log takes over any older rows that remain
 	}
 
 	if err != nil && !errors.Is(err, errPositionMoved) { // otherwise the task was removed, or is to start again

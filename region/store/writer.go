@@ -43,6 +43,7 @@ type writer struct {
 	assumedUpTo   atomic.Uint64 // last row written according to the log; 0 once the database has answered
 	trimmedUpTo   atomic.Uint64 // last row whose content was trimmed from the log
 	isBacklogFull atomic.Bool   // the backlog has reached MaxBacklogBytes
+	isReady       atomic.Bool   // see Store.IsReady
 	hasRecords    atomic.Bool   // see Store.HasRecords
 
 	failure    atomic.Pointer[error]  // the error that stops writing; nil while rows are written
@@ -51,7 +52,6 @@ type writer struct {
 
 	arrivals      arrivals
 	unrestored    unrestoredSet
-	backfills     atomic.Pointer[backfills] // nil unless they are running
 	leftovers     leftovers
 	missingEvents atomic.Int64 // see Backlog.Missing
 }
@@ -80,7 +80,7 @@ func (s *Store) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 
 				var background sync.WaitGroup
 				defer background.Wait()
-				defer w.stopBackfills()
+				defer w.isReady.Store(false)
 				background.Go(func() { s.cfg.Jobs.Run(ctx, expireJob, w.expireRound, "shard", i) })
 				background.Go(func() { w.checkBacklog(ctx) })
 				if i == 0 {
@@ -200,7 +200,7 @@ func (w *writer) follow(ctx context.Context) error {
 		return err
 	}
 	if at.origin != bootstrap.GetOrigin() || at.row < lastWritten {
-		w.stopBackfills() // a restored database has rows that no sweep has seen
+		w.isReady.Store(false) // a restored database has rows that no sweep has seen
 	}
 
 	check := &logpb.PositionCheck{
@@ -256,7 +256,10 @@ func (w *writer) follow(ctx context.Context) error {
 	w.writtenUpTo.Store(after)
 	w.assumedUpTo.Store(0)
 
-	older := w.startBackfills(ctx)
+	wasReady := w.isReady.Swap(true)
+	if !wasReady {
+		w.region.History.Sweep(w.number)
+	}
 	defer w.startOlderCopies(ctx)()
 
 	for hasRecords, isConfirmed := false, false; ; {
@@ -293,7 +296,7 @@ func (w *writer) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := w.write(ctx, b, at, next, hasRecords, older); err != nil {
+		if err := w.write(ctx, b, at, next, hasRecords); err != nil {
 			return err
 		}
 
@@ -323,9 +326,7 @@ func (w *writer) advance(ctx context.Context, at position, origin string, row, t
 }
 
 // write writes a batch of rows and the position after them.
-func (w *writer) write(
-	ctx context.Context, b commitlog.Batch, at, next position, withRecords bool, older *backfills,
-) (err error) {
+func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position, withRecords bool) (err error) {
 	c := newChanges(w.s.cfg.Region)
 	for _, r := range b.Rows {
 		if err := c.add(ctx, w.shard, r); err != nil {
@@ -336,7 +337,7 @@ func (w *writer) write(
 	if err := w.keepUnrestored(ctx, c); err != nil {
 		return err
 	}
-	if err := older.takeOver(c); err != nil {
+	if err := w.leaveToLog(ctx, c); err != nil {
 		return err
 	}
 	if withRecords {

@@ -262,6 +262,7 @@ func (t *txn) commit(applied uint64) error {
 	}
 
 	t.s.publishVersions()
+	t.s.Partial.note(t.dirty, t.s.region)
 	if len(t.s.convs) > t.s.memory.Scale(maxConvs) || t.s.membershipCount > t.s.memory.Scale(maxMemberships) {
 		t.s.clearCache()
 	}

@@ -57,6 +57,8 @@ type Config struct {
 type State struct {
 	Reader
 
+	Partial PartialReplicas
+
 	engine       any // see engineOf
 	memory       *lsm.Memory
 	fs           vfs.FS
