@@ -91,18 +91,7 @@ func (w *writer) startOlderCopies(ctx context.Context) (stop func()) {
 	}
 
 	pauses := make(olderPauses)
-	round := func(ctx context.Context) error { return w.copyOlderRound(ctx, pauses) }
-
-	ctx, cancel := context.WithCancel(ctx)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		w.s.cfg.Jobs.Run(ctx, j, round, "shard", w.number)
-	}()
-	return func() {
-		cancel()
-		<-done
-	}
+	return w.startJob(ctx, j, func(ctx context.Context) error { return w.copyOlderRound(ctx, pauses) })
 }
 
 // copyOlderRound goes through the table once, and counts the missing events. A conversation that fails delays no other.

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,8 +12,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/job"
 )
 
 // A restore sets aside each conversation, user and record that it can't bring back, and goes on. A row in the table
@@ -23,8 +24,6 @@ const (
 	markPrefix = "\x01"
 	// maxNamed is how many unrestored subjects the status of a shard names.
 	maxNamed = 5
-	// maxRetryInterval is the longest time between two retries.
-	maxRetryInterval = time.Minute
 )
 
 // badDataError means that something in the database can't be restored as it is, although the database and the log work.
@@ -160,26 +159,22 @@ func (w *writer) loadMarks(ctx context.Context) error {
 	return nil
 }
 
-// startRetries retries what is set aside in the background, until stop is called.
-func (w *writer) startRetries(ctx context.Context) (stop func()) {
-	ctx, cancel := context.WithCancel(ctx)
-	var running sync.WaitGroup
-	running.Go(func() {
-		delays := retry.New(time.Second, maxRetryInterval)
-		failures := retry.NewFailureLog(w.log, "cannot retry the restore from the database")
-		for more := true; more; more = retry.Sleep(ctx, delays.NextBackOff()) {
-			for _, s := range w.unrestored.subjects() {
-				if err := w.recordOutcome(ctx, s, w.restoreSubject(ctx, s)); ctx.Err() == nil {
-					failures.Record(err)
-				}
-			}
-		}
-	})
+var restoreJob = job.Job{
+	Name:     "database_restore",
+	Failure:  "cannot restore everything from the database: retrying",
+	Interval: time.Minute,
+}
 
-	return func() {
-		cancel()
-		running.Wait()
+// retryUnrestored makes one attempt at each subject that is set aside, and fails if any remains.
+func (w *writer) retryUnrestored(ctx context.Context) (failure error) {
+	for _, s := range w.unrestored.subjects() {
+		failure = cmp.Or(failure, w.recordOutcome(ctx, s, w.restoreSubject(ctx, s)))
 	}
+
+	if _, named := w.unrestored.describe(); failure == nil && len(named) > 0 {
+		return errors.New(named[0])
+	}
+	return failure
 }
 
 func (w *writer) restoreSubject(ctx context.Context, s subject) error {

@@ -232,7 +232,7 @@ func (w *writer) follow(ctx context.Context) error {
 	if err := w.loadMarks(ctx); err != nil {
 		return err
 	}
-	defer w.startRetries(ctx)()
+	defer w.startJob(ctx, restoreJob, w.retryUnrestored)()
 	if err := cmp.Or(w.reportRestore(ctx, after), w.resetLeftovers(ctx)); err != nil {
 		return err
 	}
@@ -307,6 +307,17 @@ func (w *writer) follow(ctx context.Context) error {
 		if at.row >= end {
 			w.pacer.pause(ctx)
 		}
+	}
+}
+
+// startJob runs a job for the shard in the background, until stop is called.
+func (w *writer) startJob(ctx context.Context, j job.Job, attempt func(context.Context) error) (stop func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	var running sync.WaitGroup
+	running.Go(func() { w.s.cfg.Jobs.Run(ctx, j, attempt, "shard", w.number) })
+	return func() {
+		cancel()
+		running.Wait()
 	}
 }
 
