@@ -19,8 +19,10 @@ import (
 // backfilled in the background. The leader finds those when they change, and in a sweep of all conversations.
 
 const (
-	// listPage is how many conversations are examined at a time, and sweepPause the pause before each page of a sweep.
-	listPage, sweepPause = 1000, 100 * time.Millisecond
+	// listPage is how many requested backfills are listed at a time.
+	listPage = 1000
+	// sweepPause is the pause before each page of a sweep.
+	sweepPause = 100 * time.Millisecond
 	// sweepInterval is the time between two sweeps. An interrupted drop of a replica leaves rows in the database.
 	sweepInterval = 12 * time.Hour
 )
@@ -209,33 +211,31 @@ func (b *backfiller) sweepIfDue(ctx context.Context) error {
 
 // sweep queues each current replica that needs a backfill, and shows the incomplete conversations to the database.
 func (b *backfiller) sweep(ctx context.Context) (failure error) {
-	for after := (event.Conv{}); retry.Sleep(ctx, sweepPause); {
-		var found []state.Incomplete
+	for next := []byte(nil); retry.Sleep(ctx, sweepPause); {
+		var withGaps []event.Conv
+		former := make(map[event.Conv]*state.View)
+		visit := func(c *state.View, lost uint64) {
+			if lost > 0 {
+				withGaps = append(withGaps, c.ID)
+			}
+			if isPartial(c) && c.NeedsReplica {
+				b.add(c.ID, c.HistoryRegion)
+			} else if isPartial(c) {
+				former[c.ID] = c
+			}
+		}
 		err := b.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) (err error) {
-			found, after, err = l.IncompleteConversations(after, listPage)
+			next, err = l.ScanConversations(next, visit)
 			return err
 		})
 		if err != nil {
 			return err
 		}
 
-		former := make(map[event.Conv]*state.View)
-		for _, x := range found {
-			switch c, err := b.shard.Conversation(ctx, x.Conv); {
-			case err != nil:
-				return err
-			case !isPartial(c):
-			case c.NeedsReplica:
-				b.add(c.ID, c.HistoryRegion)
-			default:
-				former[c.ID] = c
-			}
-		}
 		if b.h.database != nil && b.isDatabaseReady() {
-			failure = cmp.Or(failure, b.h.database.Examine(ctx, b.number, found, former))
+			failure = cmp.Or(failure, b.h.database.Examine(ctx, b.number, withGaps, former))
 		}
-
-		if after.IsZero() {
+		if len(next) == 0 {
 			return failure
 		}
 		job.ReportProgress(ctx)

@@ -16,7 +16,7 @@ type readyDatabase struct{ Database }
 
 func (readyDatabase) IsReady(int) bool { return true }
 
-func (readyDatabase) Examine(context.Context, int, []state.Incomplete, map[event.Conv]*state.View) error {
+func (readyDatabase) Examine(context.Context, int, []event.Conv, map[event.Conv]*state.View) error {
 	return nil
 }
 

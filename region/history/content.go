@@ -38,9 +38,9 @@ type Database interface {
 	// AwaitBackfill waits until the database can take the next page of a partial replica, and reports whether it needs
 	// one.
 	AwaitBackfill(ctx context.Context, shard int, view *state.View) (isNeeded bool, err error)
-	// Examine brings the events that only the database has into the log, for the conversations that a sweep has found.
-	// former has the former replicas among them.
-	Examine(ctx context.Context, shard int, found []state.Incomplete, former map[event.Conv]*state.View) error
+	// Examine looks for events that only the database has, in the conversations with lost events and the former
+	// replicas that a sweep has found. It brings them into the log.
+	Examine(ctx context.Context, shard int, withGaps []event.Conv, former map[event.Conv]*state.View) error
 }
 
 // Content is the text, data and files of an event.

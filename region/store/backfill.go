@@ -66,12 +66,12 @@ func (w *writer) isOwnedByLog(ctx context.Context) (bool, error) {
 
 // Examine implements history.Database.
 func (s *Store) Examine(
-	ctx context.Context, shard int, found []state.Incomplete, former map[event.Conv]*state.View,
+	ctx context.Context, shard int, withGaps []event.Conv, former map[event.Conv]*state.View,
 ) error {
 	w := (*s.writers.Load())[shard]
 	failure := w.queueFormer(ctx, former)
-	for _, x := range found {
-		failure = cmp.Or(failure, w.fillGaps(ctx, x))
+	for _, conv := range withGaps {
+		failure = cmp.Or(failure, w.fillGaps(ctx, conv))
 	}
 	return failure
 }
@@ -132,11 +132,15 @@ func (w *writer) awaitWritten(ctx context.Context) error {
 }
 
 // fillGaps restores the events of a conversation that count as lost, although the database has them.
-func (w *writer) fillGaps(ctx context.Context, x state.Incomplete) error {
-	if hasRows, err := w.s.hasEventsIn(ctx, x.Conv, x.Gaps); err != nil || !hasRows {
+func (w *writer) fillGaps(ctx context.Context, conv event.Conv) error {
+	snapshot, err := w.shard.ConversationSnapshot(ctx, conv)
+	if err != nil {
 		return err
 	}
-	return w.recordOutcome(ctx, subject{kindConversation, string(x.Conv[:])}, w.restoreAgain(ctx, x.Conv))
+	if hasRows, err := w.s.hasEventsIn(ctx, conv, snapshot.GetGaps()); err != nil || !hasRows {
+		return err
+	}
+	return w.recordOutcome(ctx, subject{kindConversation, string(conv[:])}, w.restoreAgain(ctx, conv))
 }
 
 // hasOlderRows reports whether the region's partition has events below a conversation's history start.

@@ -84,12 +84,15 @@ func (r *movingReplica) awaitBackfills(shard, want int) {
 func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
 	t.Parallel()
 	r := newMovingReplica(t, state.Version, 1)
+	shard := r.conv.Shard(len(r.Shards()))
+	r.runBackfills()
+	r.awaitBackfills(shard, 0)
 	r.drop()
 	r.written(r.store)
 	rows(t, r.url, "ALTER TABLE events RENAME TO unreadable")
 
-	r.runBackfills()
-	r.awaitBackfills(r.conv.Shard(len(r.Shards())), 0)
+	r.History.Sweep(shard)
+	r.awaitBackfills(shard, 0)
 }
 
 func TestSweepStartsAgainAfterARestoreButNotAfterAnError(t *testing.T) {

@@ -328,32 +328,3 @@ func (r Reader) PendingBackfillsAfter(after event.Conv, limit int) (convs []even
 }
 
 func backfillKey(c event.Conv) []byte { return append([]byte{tableBackfill}, c[:]...) }
-
-// Incomplete is a conversation of which the log lacks some events.
-type Incomplete struct {
-	Conv event.Conv
-	Gaps []*logpb.Gap // its lost events
-}
-
-// IncompleteConversations examines at most limit conversations whose IDs follow after. next is the value of after for
-// the next call, or zero at the end.
-func (r Reader) IncompleteConversations(after event.Conv, limit int) (found []Incomplete, next event.Conv, err error) {
-	err = r.scan(append(convKey(after), 0), []byte{tableConv + 1}, func(key, value []byte) (bool, error) {
-		var x logpb.Conversation
-		if err := x.UnmarshalVT(value); err != nil {
-			return false, err
-		}
-
-		id := event.Conv(key[1:])
-		if len(x.GetHistoryStart())+len(x.GetGaps()) > 0 {
-			found = append(found, Incomplete{Conv: id, Gaps: x.GetGaps()})
-		}
-
-		limit--
-		if limit == 0 {
-			next = id
-		}
-		return limit > 0, nil
-	})
-	return found, next, err
-}
