@@ -159,30 +159,17 @@ func withContents(events []*event.Event, found map[event.ID]Content) []*event.Ev
 
 // shorten cuts a page to q.Bytes, after content has made it larger.
 func shorten(page Page, q Query) Page {
-	if q.Bytes == 0 {
-		return page
-	}
+	count, size := 0, 0
+	short := cutAt(Page{Events: page.Events}, q, func(i int) bool {
+		count++
+		size += page.Events[i].Size()
+		return q.Bytes > 0 && size > q.Bytes && count > 1
+	})
 
-	events := page.Events
-	if !q.Forward {
-		events = slices.Clone(events)
-		slices.Reverse(events)
+	if short.IsCut {
+		page.Events = short.Events
+		page.More = true
+		page.IsCut = false
 	}
-
-	size := 0
-	for i, e := range events {
-		size += e.Size()
-		if size > q.Bytes && i > 0 {
-			events = events[:i]
-			page.More = true
-			page.IsCut = false
-			break
-		}
-	}
-
-	if !q.Forward {
-		slices.Reverse(events)
-	}
-	page.Events = events
 	return page
 }

@@ -274,15 +274,6 @@ func mergePages(a, b Page, q Query) Page {
 	}
 
 	end = min(end, q.Limit)
-	size := 0
-	for i, e := range events[:end] {
-		size += e.Size()
-		if q.Bytes > 0 && size > q.Bytes && i > 0 {
-			end = i
-			break
-		}
-	}
-
 	more := a.More || b.More || end < len(events)
 	events = events[:end]
 	if !q.Forward {
@@ -296,7 +287,7 @@ func mergePages(a, b Page, q Query) Page {
 		}
 	}
 
-	return Page{
+	merged := Page{
 		Events:   events,
 		More:     more,
 		IsCut:    end == cutEnd,
@@ -306,6 +297,7 @@ func mergePages(a, b Page, q Query) Page {
 		Threads:  slices.Concat(a.Threads, b.Threads),
 		Changes:  slices.Concat(a.Changes, b.Changes), // until addChanges sorts them out
 	}
+	return shorten(merged, q)
 }
 
 // RepliesTo returns a value for Page.Replies. counts[i] is the number of replies to events[i]. counts may be empty.
