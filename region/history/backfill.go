@@ -18,24 +18,31 @@ const maxBackfillChanges = 200
 
 // BackfillPage copies the latest events below a conversation's history start.
 func (h *History) BackfillPage(ctx context.Context, sh shard.Shard, c *state.View) error {
-	if h.remote == nil {
-		return shard.ErrUnavailable
-	}
-
-	page, err := h.pageBeforeStart(ctx, c)
-	if err == nil && !reachesUpto(page, c.HistoryStart) {
-		page, err = h.completeFromDatabase(ctx, c, page)
-	}
-	if err == nil && !reachesUpto(page, c.HistoryStart) {
-		err = h.CheckSources(ctx, c)
+	page, err := h.pageBeforeStart(ctx, c, maxCopyBytes)
+	if err == nil {
+		page, err = h.completePage(ctx, c, page)
 	}
 	if err != nil {
 		return err
 	}
-
-	page, err = h.FindMissing(ctx, page, Query{Bytes: maxCopyBytes})
-	h.logCopiedAsMissing(ctx, err)
 	return WriteBackfill(ctx, sh, c, page)
+}
+
+// completePage looks for the events and the content that a result of pageBeforeStart lacks. It fails while any of that
+// may be in a place that can't be asked, because a backfill copies each event only once.
+func (h *History) completePage(ctx context.Context, c *state.View, page Page) (_ Page, err error) {
+	if !reachesUpto(page, c.HistoryStart) {
+		page, err = h.completeFromDatabase(ctx, c, page)
+	}
+	if err == nil {
+		page, err = h.FindMissing(ctx, page, Query{Bytes: maxCopyBytes})
+	}
+
+	isComplete := reachesUpto(page, c.HistoryStart) && !slices.ContainsFunc(page.Events, isTrimmed)
+	if err == nil && !isComplete {
+		err = h.CheckSources(ctx, c)
+	}
+	return page, err
 }
 
 // CheckSources returns an error if a region without a link may have events from below a conversation's history start.
@@ -104,9 +111,13 @@ func startOfNewest(events []*event.Event) int {
 // pageBeforeStart returns the latest events below a conversation's history start. Events that the page lacks count as
 // lost afterward. The history region may have lost its log, and not have recovered it yet. So pageBeforeStart asks all
 // regions before it returns an incomplete page.
-func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, error) {
+func (h *History) pageBeforeStart(ctx context.Context, c *state.View, maxBytes int) (Page, error) {
+	if h.remote == nil {
+		return Page{}, shard.ErrUnavailable
+	}
+
 	q := h.belowHistoryStart(c, Request{
-		Query:   Query{Limit: knob.BackfillEvents.Or(maxCopyEvents), Bytes: maxCopyBytes},
+		Query:   Query{Limit: knob.BackfillEvents.Or(maxCopyEvents), Bytes: maxBytes},
 		Purpose: ForBackfill,
 	})
 	if !h.peers.IsRemoved(c.HistoryRegion) {

@@ -20,7 +20,8 @@
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
 //   - A page of entries has each entry's latest edit and newest reactions, in whichever region they are stored.
 //   - A backfill records an event as lost only after all regions and the database have confirmed that they lack it.
-//     That includes the regions that are missing from links, until an operator removes them.
+//     That includes the regions that are missing from links, until an operator removes them. The same goes for
+//     content, which a region without a database can never fill in.
 //   - Backfills take turns a page at a time. A backfill isn't delayed by failing backfills or by other history regions,
 //     unless maxQueuedBackfills from the same region are failing.
 //   - Content that is missing from the database is read from any region that has it. Once all have responded without

@@ -135,7 +135,7 @@ func (h *History) FindMissingForLink(ctx context.Context, page Page, q Query) Pa
 	return page
 }
 
-// logCopiedAsMissing logs the error, if any, of a search for content that a copy doesn't wait for.
+// logCopiedAsMissing logs the error, if any, of a search for content that a link doesn't wait for.
 func (h *History) logCopiedAsMissing(ctx context.Context, err error) {
 	if err == nil || ctx.Err() != nil {
 		return
