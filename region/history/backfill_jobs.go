@@ -247,26 +247,3 @@ func (b *backfiller) sweep(ctx context.Context) (failure error) {
 func isPartial(c *state.View) bool {
 	return c != nil && len(c.HistoryStart) > 0 && !c.Settings.IsDeleted() && !c.NeedsBackfill
 }
-
-// step is the backfillStep. An interrupted backfill keeps the pages that it has copied.
-func (b *backfiller) step(ctx context.Context, task backfill) (hasMore bool, err error) {
-	c, err := b.shard.Conversation(ctx, task.conv)
-	if err != nil || c == nil {
-		return false, err
-	}
-	if isNeeded, err := b.isNeeded(ctx, task, c); err != nil || !isNeeded {
-		return false, err
-	}
-	return true, b.h.BackfillPage(ctx, b.shard, c)
-}
-
-// isNeeded reports whether a backfill is to continue.
-func (b *backfiller) isNeeded(ctx context.Context, task backfill, c *state.View) (bool, error) {
-	switch {
-	case task.urgency == requested:
-		return c.NeedsBackfill, nil
-	case !isPartial(c) || !b.isDatabaseReady(): // a database asks for a sweep when it is ready
-		return false, nil
-	}
-	return b.h.database.AwaitBackfill(ctx, b.number, c)
-}

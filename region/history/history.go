@@ -35,6 +35,7 @@ type History struct {
 	missingLog rate.Sometimes // limits the log messages about content that is copied as missing
 
 	backfillers []atomic.Pointer[backfiller] // by shard; nil unless this node leads it
+	pacers      sync.Map                     // by history region, a *pacer
 
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
