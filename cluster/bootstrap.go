@@ -213,8 +213,9 @@ func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterp
 	if local, err := s.cluster.localShard(number); err == nil {
 		return &clusterpb.FoundReply{
 			Has: !local.IsEmpty(), Ready: local.IsEmpty(), Last: local.LastEntry(),
-			Failed:     local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
-			DiskWaitMs: new(s.cluster.DiskSpeed().Mean.Milliseconds()),
+			Failed:       local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
+			DiskWaitMs:   new(s.cluster.DiskSpeed().Mean.Milliseconds()),
+			FreeReserves: new(s.cluster.freeReserves(local)),
 		}, nil
 	}
 

@@ -54,6 +54,8 @@ type Config struct {
 	// MaxEntryVersion limits the version of the entries that this node writes, as if a voter ran an older binary. It is
 	// for tests; 0 means no limit.
 	MaxEntryVersion uint32
+	// FreeReserves replaces this node's part of LeastDiskSpace, for tests. It may be nil.
+	FreeReserves func() float64
 	// ManageInterval is how often the node checks its clock and its role as a voter; 0 means a second.
 	ManageInterval time.Duration
 	// OnStarting is called before the cluster waits for a leader of each shard. LocalShards and Conn can be used from
@@ -82,6 +84,8 @@ type Cluster struct {
 	sharedVersion  atomic.Uint32 // the version of entries that all voters can read
 	clocks         *clocks
 	loss           transport.LossMeter // watches the connections that this node opens to others
+
+	diskSamples sync.Map // by shard, the latest diskSample
 
 	table    atomic.Pointer[logpb.Placement] // see Placement
 	learning sync.Mutex                      // serializes changes of table and its file

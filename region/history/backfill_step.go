@@ -2,9 +2,20 @@ package history
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
+
+// minReserves is the free space that every voter needs for a backfill, in multiples of its log.reserve_bytes. A voter
+// stops leading below 1, and ParleyDiskLow opens a ticket below 5.
+var minReserves = map[urgency]float64{requested: 2, inBackground: 6}
+
+// DiskSpace returns the voter of a shard with the least free space, and that space in multiples of its reserve.
+type DiskSpace func(ctx context.Context, shard int) (voter string, reserves float64, err error)
+
+// SetDiskSpace makes backfills pause before a disk gets low. It must be called before Backfill.
+func (h *History) SetDiskSpace(least DiskSpace) { h.diskSpace = least }
 
 // step is the backfillStep. An interrupted backfill keeps the pages that it has copied.
 func (b *backfiller) step(ctx context.Context, task backfill) (hasMore bool, err error) {
@@ -13,6 +24,9 @@ func (b *backfiller) step(ctx context.Context, task backfill) (hasMore bool, err
 		return false, err
 	}
 	if isNeeded, err := b.isNeeded(ctx, task, c); err != nil || !isNeeded {
+		return false, err
+	}
+	if err := b.checkDisks(ctx, task.urgency); err != nil {
 		return false, err
 	}
 
@@ -31,6 +45,19 @@ func (b *backfiller) isNeeded(ctx context.Context, task backfill, c *state.View)
 		return false, nil
 	}
 	return b.h.database.AwaitBackfill(ctx, b.number, c)
+}
+
+// checkDisks returns an error while a voter has too little space for a backfill.
+func (b *backfiller) checkDisks(ctx context.Context, u urgency) error {
+	if b.h.diskSpace == nil {
+		return nil
+	}
+
+	voter, reserves, err := b.h.diskSpace(ctx, b.number)
+	if err == nil && reserves < minReserves[u] {
+		return fmt.Errorf("paused until %s has %g times log.reserve_bytes of free disk space", voter, minReserves[u])
+	}
+	return err
 }
 
 // copyInBackground is BackfillPage for a backfill that nothing depends on.

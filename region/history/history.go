@@ -36,6 +36,7 @@ type History struct {
 
 	backfillers []atomic.Pointer[backfiller] // by shard; nil unless this node leads it
 	pacers      sync.Map                     // by history region, a *pacer
+	diskSpace   DiskSpace                    // may be nil
 
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout

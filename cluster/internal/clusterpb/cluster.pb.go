@@ -811,11 +811,12 @@ func (x *FoundRequest) GetBegin() bool {
 
 type FoundReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Has           bool                   `protobuf:"varint,1,opt,name=has,proto3" json:"has,omitempty"`                                         // the voter has a log
-	Ready         bool                   `protobuf:"varint,2,opt,name=ready,proto3" json:"ready,omitempty"`                                     // the voter is ready to bootstrap one
-	Last          uint64                 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`                                       // index of its last entry
-	Failed        bool                   `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`                                   // it must not lead the shard now
-	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"` // the mean wait for its disk; absent from earlier versions
+	Has           bool                   `protobuf:"varint,1,opt,name=has,proto3" json:"has,omitempty"`                                              // the voter has a log
+	Ready         bool                   `protobuf:"varint,2,opt,name=ready,proto3" json:"ready,omitempty"`                                          // the voter is ready to bootstrap one
+	Last          uint64                 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`                                            // index of its last entry
+	Failed        bool                   `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`                                        // it must not lead the shard now
+	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"`      // the mean wait for its disk; absent from earlier versions
+	FreeReserves  *float64               `protobuf:"fixed64,6,opt,name=free_reserves,json=freeReserves,proto3,oneof" json:"free_reserves,omitempty"` // its free disk space, in multiples of its reserve; likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -881,6 +882,13 @@ func (x *FoundReply) GetFailed() bool {
 func (x *FoundReply) GetDiskWaitMs() int64 {
 	if x != nil && x.DiskWaitMs != nil {
 		return *x.DiskWaitMs
+	}
+	return 0
+}
+
+func (x *FoundReply) GetFreeReserves() float64 {
+	if x != nil && x.FreeReserves != nil {
+		return *x.FreeReserves
 	}
 	return 0
 }
@@ -1755,7 +1763,7 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\rconversations\x18\x02 \x03(\v2\x15.parley.query.v1.ViewR\rconversations\":\n" +
 	"\fFoundRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
-	"\x05begin\x18\x02 \x01(\bR\x05begin\"\x98\x01\n" +
+	"\x05begin\x18\x02 \x01(\bR\x05begin\"\xd4\x01\n" +
 	"\n" +
 	"FoundReply\x12\x10\n" +
 	"\x03has\x18\x01 \x01(\bR\x03has\x12\x14\n" +
@@ -1763,8 +1771,10 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\x04last\x18\x03 \x01(\x04R\x04last\x12\x16\n" +
 	"\x06failed\x18\x04 \x01(\bR\x06failed\x12%\n" +
 	"\fdisk_wait_ms\x18\x05 \x01(\x03H\x00R\n" +
-	"diskWaitMs\x88\x01\x01B\x0f\n" +
-	"\r_disk_wait_ms\"`\n" +
+	"diskWaitMs\x88\x01\x01\x12(\n" +
+	"\rfree_reserves\x18\x06 \x01(\x01H\x01R\ffreeReserves\x88\x01\x01B\x0f\n" +
+	"\r_disk_wait_msB\x10\n" +
+	"\x0e_free_reserves\"`\n" +
 	"\fAdmitRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +

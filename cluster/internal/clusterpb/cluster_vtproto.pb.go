@@ -818,6 +818,12 @@ func (m *FoundReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.FreeReserves != nil {
+		i -= 8
+		binary.LittleEndian.PutUint64(dAtA[i:], uint64(math.Float64bits(float64(*m.FreeReserves))))
+		i--
+		dAtA[i] = 0x31
+	}
 	if m.DiskWaitMs != nil {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(*m.DiskWaitMs))
 		i--
@@ -1904,6 +1910,9 @@ func (m *FoundReply) SizeVT() (n int) {
 	}
 	if m.DiskWaitMs != nil {
 		n += 1 + protohelpers.SizeOfVarint(uint64(*m.DiskWaitMs))
+	}
+	if m.FreeReserves != nil {
+		n += 9
 	}
 	n += len(m.unknownFields)
 	return n
@@ -4136,6 +4145,18 @@ func (m *FoundReply) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.DiskWaitMs = &v
+		case 6:
+			if wireType != 1 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FreeReserves", wireType)
+			}
+			var v uint64
+			if (iNdEx + 8) > l {
+				return io.ErrUnexpectedEOF
+			}
+			v = uint64(binary.LittleEndian.Uint64(dAtA[iNdEx:]))
+			iNdEx += 8
+			v2 := float64(math.Float64frombits(v))
+			m.FreeReserves = &v2
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

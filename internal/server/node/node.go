@@ -75,6 +75,8 @@ type DevOptions struct {
 	ForgetGossipAddresses bool
 	// MaxEntryVersion keeps the region at an earlier version of the commit log's entries.
 	MaxEntryVersion uint32
+	// FreeReserves is as in cluster.Config.
+	FreeReserves func() float64
 	// ObserveCommand is as in commitlog.Config.
 	ObserveCommand func(*logpb.Command)
 	// Load is as in commitlog.Config.

@@ -34,6 +34,7 @@ func regionPart(n *Node) part {
 			n.cluster.UseRegionClocks(ctx, n.links.Clocks)
 			n.region = region.New(n.cfg.Region, n.cluster.Shards(), n.links)
 			n.region.History.SetLogger(n.log)
+			n.region.History.SetDiskSpace(n.cluster.LeastDiskSpace)
 			n.region.Standby.Set(n.cfg.Standby)
 			n.region.SignUp.Configure(n.cfg.Auth.Accounts.RegistrationOnly)
 			n.region.Zones.Set(n.cfg.HeldZones(), n.storage.Load().regions()...)

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sync/atomic"
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sync/errgroup"
@@ -34,6 +35,8 @@ type Node struct {
 	Name string
 	// Clock is the machine's wall clock.
 	Clock clock.Settable
+
+	hasTightDisk atomic.Pointer[bool] // nil until SetTightDisk is called
 
 	region   *Region
 	ip       string
@@ -136,6 +139,7 @@ func (n *Node) create(ctx context.Context) error {
 		SegmentBytes:              cmp.Or(w.cfg.SegmentBytes, 256<<10),
 		StoreNotificationSettings: true,
 		MaxEntryVersion:           r.EntryVersion,
+		FreeReserves:              n.freeReserves,
 		Load:                      func() float64 { return 1 }, // the machine's would differ between runs of one seed
 	}
 	if cfg.FilesTo() == "" {
@@ -194,4 +198,15 @@ func (n *Node) config() *config.Config {
 		}
 	}
 	return c
+}
+
+// SetTightDisk sets whether the node reports too little disk space for the backfills that nothing depends on.
+func (n *Node) SetTightDisk(isTight bool) { n.hasTightDisk.Store(&isTight) }
+
+// freeReserves stands in for the machine's free disk space.
+func (n *Node) freeReserves() float64 {
+	if *cmp.Or(n.hasTightDisk.Load(), &n.region.world.cfg.HasTightDisks) {
+		return 4
+	}
+	return 50
 }

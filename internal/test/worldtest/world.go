@@ -44,6 +44,8 @@ type Config struct {
 	Zones map[string][]string
 	// Database is the URL of an empty database that all regions share. Start its server outside virtual time.
 	Database string
+	// HasTightDisks is the initial state for Node.SetTightDisk. A replica that begins late then stays partial.
+	HasTightDisks bool
 	// EntryVersions has the initial Region.EntryVersion of some regions.
 	EntryVersions map[string]uint32
 	// Configure changes the configuration of each node before each of its starts. It may be nil.
