@@ -117,6 +117,8 @@ type Shard struct {
 	MostComplete []string          `json:"most_complete,omitempty"`
 	Format       *commitlog.Format `json:"format,omitempty"`  // the versions of the log's entries; missing if the voters do not report them
 	Backlog      *Backlog          `json:"backlog,omitempty"` // missing if the region has no database, or if the leader did not answer
+	// Backfill is missing if there is none, or if the leader did not answer.
+	Backfill *Backfill `json:"backfill,omitempty"`
 	// Rollback describes the evidence that the shard's disks were replaced by an earlier copy, or that a second copy of
 	// the log has accepted writes. The shard then rejects all commands.
 	Rollback string `json:"rollback,omitempty"`

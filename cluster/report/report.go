@@ -29,6 +29,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/export"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/purge"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
@@ -61,6 +62,8 @@ type Sources struct {
 	// Backlog returns what the leader of a shard has not written to the database yet. It is nil for a region without
 	// a database.
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
+	// Backfills returns the state of a shard's backfills. It may be nil.
+	Backfills func(ctx context.Context, shard int) history.Backfills
 	// StuckLinks returns the errors that keep the node from reading other regions, by region. It may be nil.
 	StuckLinks func() map[string]error
 	// Exports returns each export target's backlog for a shard that this node leads. It may be nil.
@@ -283,6 +286,9 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 					shard.Backlog.Error = b.Err.Error()
 				}
 			}
+		}
+		if sources.Backfills != nil {
+			shard.Backfill = encodeBackfill(sources.Backfills(ctx, i))
 		}
 		if sources.Exports != nil {
 			shard.Exports = encodeExports(sources.Exports(ctx, i))
@@ -564,6 +570,7 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 			shard.Format = &commitlog.Format{InUse: f.GetInUse(), Possible: f.GetPossible()}
 		}
 
+		shard.Backfill = backfillOf(reports[best.GetLeader()], number)
 		if shards := reports[best.GetLeader()].GetShards(); number < len(shards) && shards[number].GetBacklog() != nil {
 			b := shards[number].GetBacklog()
 			shard.Backlog = &Backlog{

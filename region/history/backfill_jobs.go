@@ -99,27 +99,45 @@ func (h *History) Sweep(number int) {
 	}
 }
 
-// PendingBackfills estimates how many conversations of a shard lack their older history. It is 0 only if a sweep has
-// found them all, and they are complete. Only the leader knows it, and only if the region backfills all its replicas.
-func (h *History) PendingBackfills(ctx context.Context, number int) (count int, isKnown bool) {
+// Backfills is the state of a shard's backfills.
+type Backfills struct {
+	Conversations int   // that are known to lack their older history
+	IsSweeping    bool  // a sweep may find more
+	FillsAll      bool  // otherwise, the entry version allows only requested backfills
+	Err           error // why one of them is waiting
+}
+
+// Pending estimates the number of conversations. It is 0 only if a sweep has found them all, and they are complete.
+func (s Backfills) Pending() int {
+	if s.IsSweeping {
+		return s.Conversations + 1
+	}
+	return s.Conversations
+}
+
+// Backfills returns the state of a shard's backfills, or the zero value unless this node leads the shard.
+func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 	b := h.backfillers[number].Load()
 	if b == nil {
-		return 0, false
+		return s
 	}
 
 	err := b.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
-		isKnown = b.fillsAll(l)
 		b.addChanged(l)
-		if b.missed.Load() > 0 || !b.isDatabaseReady() {
-			count = 1
-		}
+		s.FillsAll = b.fillsAll(l)
+		s.IsSweeping = s.FillsAll && (b.missed.Load() > 0 || !b.isDatabaseReady())
+		s.Conversations = b.queue.lenOf(inBackground)
 
-		count += b.queue.lenOf(inBackground)
 		convs, err := l.PendingBackfills(maxQueuedBackfills)
-		count += len(convs)
+		s.Conversations += len(convs)
 		return err
 	})
-	return count, isKnown && err == nil
+	if err != nil {
+		return Backfills{}
+	}
+
+	s.Err = cmp.Or(b.queue.errOf(requested), b.queue.errOf(inBackground))
+	return s
 }
 
 // fillsAll reports whether the region backfills all its replicas, and not only the requested ones.

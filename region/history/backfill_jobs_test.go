@@ -82,11 +82,7 @@ func TestBackfillThatFindsTheQueueFullIsQueuedLater(t *testing.T) {
 
 func TestNewReplicaIsPendingAtOnce(t *testing.T) {
 	b := manualBackfiller(t, nil)
-	pending := func() int {
-		count, isKnown := b.h.PendingBackfills(t.Context(), 0)
-		require.True(t, isKnown)
-		return count
-	}
+	pending := func() int { return b.h.Backfills(t.Context(), 0).Pending() }
 
 	require.Equal(t, 1, pending(), "before the first sweep")
 	require.NoError(t, b.sweepIfDue(t.Context()))

@@ -76,8 +76,8 @@ func (r *movingReplica) runBackfills() {
 // awaitBackfills waits until a shard has a number of pending backfills.
 func (r *movingReplica) awaitBackfills(shard, want int) {
 	require.Eventually(r.t, func() bool {
-		count, isKnown := r.History.PendingBackfills(r.t.Context(), shard)
-		return isKnown && count == want
+		s := r.History.Backfills(r.t.Context(), shard)
+		return s.FillsAll && s.Pending() == want
 	}, time.Minute, time.Millisecond)
 }
 

@@ -62,8 +62,8 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
 		to <- prometheus.MustNewConstMetric(missingEvents, prometheus.GaugeValue, float64(b.Missing), shard)
-		if count, isKnown := w.region.History.PendingBackfills(ctx, i); isKnown {
-			to <- prometheus.MustNewConstMetric(backfillsPending, prometheus.GaugeValue, float64(count), shard)
+		if x := w.region.History.Backfills(ctx, i); x.FillsAll {
+			to <- prometheus.MustNewConstMetric(backfillsPending, prometheus.GaugeValue, float64(x.Pending()), shard)
 		}
 	}
 }

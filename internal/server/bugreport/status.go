@@ -47,6 +47,7 @@ var statusFields = map[string]rule{
 	"shards.voters.node":                 keep,
 	"shards.most_complete":               keep,
 	"shards.rollback":                    keep,
+	"shards.backfill.why":                keepPhrases,
 	"shards.backlog.why":                 keepPhrases,
 	"shards.backlog.unrestored_why":      keepPhrases,
 	"backup.node":                        keep,

@@ -2,8 +2,10 @@ package node
 
 import (
 	"context"
+	"strconv"
 	"time"
 
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/link"
@@ -35,6 +37,7 @@ func regionPart(n *Node) part {
 			n.region = region.New(n.cfg.Region, n.cluster.Shards(), n.links)
 			n.region.History.SetLogger(n.log)
 			n.region.History.SetDiskSpace(n.cluster.LeastDiskSpace)
+			n.metrics.register(n.backfillGauges())
 			n.region.Standby.Set(n.cfg.Standby)
 			n.region.SignUp.Configure(n.cfg.Auth.Accounts.RegistrationOnly)
 			n.region.Zones.Set(n.cfg.HeldZones(), n.storage.Load().regions()...)
@@ -50,8 +53,27 @@ func regionPart(n *Node) part {
 			r.inUse.Links, r.inUse.Detours = r.next.Links, r.next.Detours // the reloader has set the addresses
 			r.claim("links", "detours.")
 		},
-		close: func() error { return n.links.Close() },
+		status: func(s *report.Sources) { s.Backfills = n.region.History.Backfills },
+		close:  func() error { return n.links.Close() },
 	}
+}
+
+// backfillGauges exports the backfills of the shards that this node leads.
+func (n *Node) backfillGauges() *gauges {
+	g := &gauges{}
+	pending := g.add("parley_pending_backfills",
+		"Approximate number of conversations whose older history is still to be copied from other regions.", "shard")
+	g.collect = func(emit emitFunc) {
+		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
+		defer cancel()
+
+		for i := range n.region.Shards() {
+			if s := n.region.History.Backfills(ctx, i); s.FillsAll {
+				emit(pending, float64(s.Pending()), strconv.Itoa(i))
+			}
+		}
+	}
+	return g
 }
 
 func detoursOf(c *config.Config) link.Detours {

@@ -54,6 +54,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addStorage(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
+	l.addBackfill(s)
 	l.addConfiguration(s)
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)

@@ -57,6 +57,7 @@ func printTables(out io.Writer, s *admin.Status, links []linkGroup) error {
 	printEncryption(w, s.Encryption)
 	printExports(w, s)
 	printSearch(w, s)
+	printBackfill(w, s)
 	printLinks(w, links)
 	printStandby(w, s)
 	printSignUp(w, s.SignUp)

@@ -1291,9 +1291,10 @@ type Shard struct {
 	Exports   []*Export `protobuf:"bytes,430,rep,name=exports,proto3" json:"exports,omitempty"` // only from the leader
 	// The node does not hold the shard. Nothing else is set but an empty format, without which a node that doesn't know
 	// this field would report the sender as outdated.
-	Absent        bool     `protobuf:"varint,431,opt,name=absent,proto3" json:"absent,omitempty"`
-	NonVoters     []string `protobuf:"bytes,432,rep,name=non_voters,json=nonVoters,proto3" json:"non_voters,omitempty"` // those of voters that are catching up
-	Rollback      string   `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                   // how the shard knows that its disks were rolled back
+	Absent        bool      `protobuf:"varint,431,opt,name=absent,proto3" json:"absent,omitempty"`
+	NonVoters     []string  `protobuf:"bytes,432,rep,name=non_voters,json=nonVoters,proto3" json:"non_voters,omitempty"` // those of voters that are catching up
+	Rollback      string    `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                   // how the shard knows that its disks were rolled back
+	Backfill      *Backfill `protobuf:"bytes,4400,opt,name=backfill,proto3" json:"backfill,omitempty"`                   // only from the leader, and only while there is work
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1405,6 +1406,74 @@ func (x *Shard) GetRollback() string {
 	return ""
 }
 
+func (x *Shard) GetBackfill() *Backfill {
+	if x != nil {
+		return x.Backfill
+	}
+	return nil
+}
+
+// Backfill is the older history that a shard has yet to copy from other regions.
+type Backfill struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Conversations uint64                 `protobuf:"varint,1,opt,name=conversations,proto3" json:"conversations,omitempty"`
+	IsSweeping    bool                   `protobuf:"varint,2,opt,name=is_sweeping,json=isSweeping,proto3" json:"is_sweeping,omitempty"`
+	Error         string                 `protobuf:"bytes,3,opt,name=error,proto3" json:"error,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Backfill) Reset() {
+	*x = Backfill{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Backfill) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Backfill) ProtoMessage() {}
+
+func (x *Backfill) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
+func (*Backfill) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *Backfill) GetConversations() uint64 {
+	if x != nil {
+		return x.Conversations
+	}
+	return 0
+}
+
+func (x *Backfill) GetIsSweeping() bool {
+	if x != nil {
+		return x.IsSweeping
+	}
+	return false
+}
+
+func (x *Backfill) GetError() string {
+	if x != nil {
+		return x.Error
+	}
+	return ""
+}
+
 // Export is what an export target lacks of a shard.
 type Export struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1416,7 +1485,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1428,7 +1497,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1441,7 +1510,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Export) GetTarget() string {
@@ -1469,7 +1538,7 @@ type Format struct {
 
 func (x *Format) Reset() {
 	*x = Format{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1481,7 +1550,7 @@ func (x *Format) String() string {
 func (*Format) ProtoMessage() {}
 
 func (x *Format) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1494,7 +1563,7 @@ func (x *Format) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Format.ProtoReflect.Descriptor instead.
 func (*Format) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Format) GetInUse() uint32 {
@@ -1527,7 +1596,7 @@ type Backlog struct {
 
 func (x *Backlog) Reset() {
 	*x = Backlog{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1539,7 +1608,7 @@ func (x *Backlog) String() string {
 func (*Backlog) ProtoMessage() {}
 
 func (x *Backlog) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1552,7 +1621,7 @@ func (x *Backlog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backlog.ProtoReflect.Descriptor instead.
 func (*Backlog) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{19}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Backlog) GetRows() uint64 {
@@ -1718,7 +1787,7 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\fslow_percent\x18\xdc\x01 \x01(\rR\vslowPercent\x12\x18\n" +
 	"\await_ms\x18\xdd\x01 \x01(\x04R\x06waitMs\x12\x13\n" +
 	"\x04hung\x18\xde\x01 \x01(\bR\x04hung\x12\x17\n" +
-	"\x06damage\x18\xdf\x01 \x01(\tR\x06damage\"\x83\x03\n" +
+	"\x06damage\x18\xdf\x01 \x01(\tR\x06damage\"\xbc\x03\n" +
 	"\x05Shard\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\x12\x16\n" +
 	"\x06voters\x18\x02 \x03(\tR\x06voters\x12\x18\n" +
@@ -1732,7 +1801,13 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\x06absent\x18\xaf\x03 \x01(\bR\x06absent\x12\x1e\n" +
 	"\n" +
 	"non_voters\x18\xb0\x03 \x03(\tR\tnonVoters\x12\x1b\n" +
-	"\brollback\x18\xe4\x19 \x01(\tR\brollback\"U\n" +
+	"\brollback\x18\xe4\x19 \x01(\tR\brollback\x127\n" +
+	"\bbackfill\x18\xb0\" \x01(\v2\x1a.parley.report.v1.BackfillR\bbackfill\"g\n" +
+	"\bBackfill\x12$\n" +
+	"\rconversations\x18\x01 \x01(\x04R\rconversations\x12\x1f\n" +
+	"\vis_sweeping\x18\x02 \x01(\bR\n" +
+	"isSweeping\x12\x14\n" +
+	"\x05error\x18\x03 \x01(\tR\x05error\"U\n" +
 	"\x06Export\x12\x16\n" +
 	"\x06target\x18\x01 \x01(\tR\x06target\x123\n" +
 	"\abacklog\x18\x02 \x01(\v2\x19.parley.report.v1.BacklogR\abacklog\";\n" +
@@ -1764,7 +1839,7 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 21)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
@@ -1783,10 +1858,11 @@ var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*Certificate)(nil),         // 14: parley.report.v1.Certificate
 	(*Disk)(nil),                // 15: parley.report.v1.Disk
 	(*Shard)(nil),               // 16: parley.report.v1.Shard
-	(*Export)(nil),              // 17: parley.report.v1.Export
-	(*Format)(nil),              // 18: parley.report.v1.Format
-	(*Backlog)(nil),             // 19: parley.report.v1.Backlog
-	nil,                         // 20: parley.report.v1.RotationPart.CountsEntry
+	(*Backfill)(nil),            // 17: parley.report.v1.Backfill
+	(*Export)(nil),              // 18: parley.report.v1.Export
+	(*Format)(nil),              // 19: parley.report.v1.Format
+	(*Backlog)(nil),             // 20: parley.report.v1.Backlog
+	nil,                         // 21: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	16, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
@@ -1804,20 +1880,21 @@ var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	2,  // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
 	5,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
 	6,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	20, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	21, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
 	11, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
 	13, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	18, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	19, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	17, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	19, // 21: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 22: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 23: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	23, // [23:24] is the sub-list for method output_type
-	22, // [22:23] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	19, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	20, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	18, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	17, // 21: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
+	20, // 22: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 23: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 24: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	24, // [24:25] is the sub-list for method output_type
+	23, // [23:24] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1832,7 +1909,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   21,
+			NumMessages:   22,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
