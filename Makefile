@@ -202,8 +202,8 @@ check-reports: ## compare SLO reports with what clients see during each fault of
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
 .PHONY: check-narrow
-check-narrow: ## move messages and files over narrow or lossy links (11 minutes, as root on Linux)
-	$(SLOW) check-narrow -timeout 20m
+check-narrow: ## move messages and files over narrow or lossy links (15 minutes, as root on Linux)
+	$(SLOW) check-narrow -timeout 30m
 
 # The table of releases, and its commits.
 RELEASES := internal/test/releasetest/releases.txt

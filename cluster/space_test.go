@@ -47,6 +47,11 @@ func TestVoterWithLowDiskHandsOverLeadership(t *testing.T) {
 	r.say("a", 5)
 	require.NoError(t, r.all["a"].CheckHealth(), "it can still write")
 
+	voter, reserves, err := r.all["b"].LeastDiskSpace(t.Context(), 0)
+	require.NoError(t, err)
+	require.Equal(t, "a", voter, "a follower's disk counts for backfills")
+	require.InDelta(t, 0.5, reserves, 0)
+
 	for _, d := range drives {
 		d.free.Store(reserve / 2)
 	}

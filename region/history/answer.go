@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -26,14 +27,23 @@ func (h *History) Answer(ctx context.Context, conv event.Conv, q Request) (Page,
 // readForBackfill is readPage, but fails while missing events may be on their way from the database.
 func (p pager) readForBackfill(ctx context.Context, conv event.Conv, q Request) (Page, error) {
 	page, err := p.readPage(ctx, conv, q, pager.pageOfEvents)
-	if err != nil || p.database == nil || reachesUpto(page, q.Upto) {
+	if err != nil || p.database == nil {
 		return page, err
 	}
 
-	if err := p.checkRestored(ctx, conv); err != nil {
-		return Page{}, err
+	if !reachesUpto(page, q.Upto) {
+		if err := p.checkRestored(ctx, conv); err != nil {
+			return Page{}, err
+		}
+		page, err = p.readPage(ctx, conv, q, pager.pageOfEvents) // the restore may have just ended
 	}
-	return p.readPage(ctx, conv, q, pager.pageOfEvents) // the restore may have just ended
+	if err != nil || !slices.ContainsFunc(page.Events, isTrimmed) {
+		return page, err
+	}
+
+	awaitsDump, err := p.database.AwaitsDump(ctx, conv.Shard(len(p.shards)), conv)
+	page.AwaitsDump = page.AwaitsDump || awaitsDump
+	return page, err
 }
 
 // checkRestored returns ErrUnavailable while a conversation's shard is being restored from the database.

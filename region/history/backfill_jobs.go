@@ -35,7 +35,7 @@ var (
 		MaxBackoff: 250 * time.Millisecond, // the queue backs off, and only for the conversations that fail
 	}
 	sweepJob = job.Job{
-		Name:     "database_backfill",
+		Name:     "background_backfill",
 		Failure:  "cannot copy older history to this region: retrying",
 		Interval: 10 * time.Second,
 	}
@@ -73,13 +73,15 @@ func (h *History) Backfill(ctx context.Context, jobs *job.Runner) {
 		h.backfillers[number].Store(b)
 		defer h.backfillers[number].Store(nil)
 
-		var running sync.WaitGroup
-		defer running.Wait()
 		sweeps := sweepJob
 		sweeps.Wake = b.wakeSweep
 		if h.database != nil {
-			running.Go(func() { jobs.Run(ctx, sweeps, b.sweepIfDue, "shard", number) })
+			sweeps.Name = "database_backfill" // alerts excuse such a job while the database is down
 		}
+
+		var running sync.WaitGroup
+		defer running.Wait()
+		running.Go(func() { jobs.Run(ctx, sweeps, b.sweepIfDue, "shard", number) })
 		jobs.Run(ctx, pollJob, b.poll, "shard", number)
 	})
 }
@@ -133,7 +135,7 @@ func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 		return err
 	})
 	if err != nil {
-		return Backfills{}
+		return Backfills{IsSweeping: true} // it must not look complete
 	}
 
 	s.Err = cmp.Or(b.queue.errOf(requested), b.queue.errOf(inBackground))
@@ -142,7 +144,10 @@ func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 
 // fillsAll reports whether the region backfills all its replicas, and not only the requested ones.
 func (b *backfiller) fillsAll(l commitlog.LeaderView) bool {
-	return b.h.database != nil && l.Version() >= state.VersionDatabaseBackfill
+	if b.h.database != nil {
+		return l.Version() >= state.VersionDatabaseBackfill
+	}
+	return l.Version() >= state.VersionBackfillEverywhere
 }
 
 func (b *backfiller) isDatabaseReady() bool {

@@ -8,22 +8,12 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
-
-type readyDatabase struct{ Database }
-
-func (readyDatabase) IsReady(int) bool { return true }
-
-func (readyDatabase) Examine(context.Context, int, []event.Conv, map[event.Conv]*state.View) error {
-	return nil
-}
 
 // manualBackfiller returns a backfiller without jobs, whose steps do nothing but wait for release.
 func manualBackfiller(t *testing.T, release <-chan struct{}) *backfiller {
 	h := New("aa", regiontest.Open(t, 1, nil), nil, nil)
-	h.SetDatabase(readyDatabase{})
 	b := h.newBackfiller(t.Context(), 0)
 	h.backfillers[0].Store(b)
 

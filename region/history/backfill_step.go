@@ -2,7 +2,9 @@ package history
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -43,6 +45,8 @@ func (b *backfiller) isNeeded(ctx context.Context, task backfill, c *state.View)
 		return c.NeedsBackfill, nil
 	case !isPartial(c) || !b.isDatabaseReady(): // a database asks for a sweep when it is ready
 		return false, nil
+	case b.h.database == nil:
+		return c.NeedsReplica, nil
 	}
 	return b.h.database.AwaitBackfill(ctx, b.number, c)
 }
@@ -71,6 +75,10 @@ func (b *backfiller) copyInBackground(ctx context.Context, c *state.View) error 
 	}
 	if err != nil {
 		return err
+	}
+
+	if h.database == nil && page.AwaitsDump && slices.ContainsFunc(page.Events, isTrimmed) {
+		return errors.New("content is missing from the database: restore a newer dump, or accept the loss")
 	}
 	return WriteBackfill(ctx, b.shard, c, page)
 }

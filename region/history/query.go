@@ -79,4 +79,6 @@ type Page struct {
 	Skipped []event.ID
 	// IsFromReplica means that the region considers its replica current, and that its heads cover Query.Upto.
 	IsFromReplica bool
+	// AwaitsDump means that a page ForBackfill lacks content that an operator may still restore from a dump.
+	AwaitsDump bool
 }

@@ -42,7 +42,7 @@
 // region has not read. See commitlog/tail.go and commitlog/feed.go.
 //
 // When the first member from a region joins a conversation, that region starts its replica from a snapshot, which has
-// no events. Package history reads the older events from another region.
+// no events. Package history backfills the older events, and reads them from another region meanwhile.
 //
 // A reader has no valid position in a new region, or after a bootstrap, a compaction or an upgrade.
 // state/replica_reconcile.go explains how the regions then compare their states, and lost_regions.go why they also do

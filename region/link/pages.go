@@ -98,6 +98,7 @@ func (p *peer) page(ctx context.Context, conv event.Conv, q history.Request) (hi
 		More:          reply.GetMore(),
 		IsCut:         reply.GetIsCut(),
 		IsFromReplica: reply.GetIsFromReplica(),
+		AwaitsDump:    reply.GetAwaitsDump(),
 		Thread:        event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
 		BeforeAt: event.Place{
 			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
@@ -151,6 +152,7 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 		More:          page.More,
 		IsCut:         page.IsCut,
 		IsFromReplica: page.IsFromReplica,
+		AwaitsDump:    page.AwaitsDump,
 		BeforeTs:      page.BeforeAt.Stamp.Packed(),
 		BeforeN:       uint32(page.BeforeAt.Stamp.N),
 		BeforeOrigin:  page.BeforeAt.Origin,

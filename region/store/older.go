@@ -59,6 +59,15 @@ func (s *Store) hasOlderTask(ctx context.Context, shard int, conv event.Conv) (b
 	return len(pending) > 0, err
 }
 
+// AwaitsDump implements history.Database.
+func (s *Store) AwaitsDump(ctx context.Context, shard int, conv event.Conv) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	listed, err := queryPage(ctx, s, "older_unaccepted", pgx.RowTo[event.Conv], shard, conv)
+	return len(listed) > 0, err
+}
+
 // ReportMissing implements history.Database. It lists the conversation, so that the shard's leader examines it.
 func (s *Store) ReportMissing(ctx context.Context, shard int, conv event.Conv) {
 	if at, ok := s.reportedAt.Get(conv); ok && time.Since(at.(time.Time)) < recountInterval {

@@ -17,7 +17,7 @@ import (
 func inWorld(t *testing.T, test func(*testing.T, *worldtest.World)) {
 	worldtest.InVirtualTime(t, func(t *testing.T) {
 		t.Cleanup(func() { <-time.After(time.Minute) }) // in virtual time, for the screens' timers
-		test(t, worldtest.New(t, worldtest.Config{Regions: []string{"us-east", "eu-west"}, Shards: 1}))
+		test(t, worldtest.New(t, worldtest.Config{Regions: []string{"us-east", "eu-west"}, Shards: 1, HasTightDisks: true}))
 	})
 }
 

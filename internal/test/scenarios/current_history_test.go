@@ -55,7 +55,7 @@ func TestLinkedMessageComesInItsCurrentState(t *testing.T) {
 
 	for name, cfg := range map[string]worldtest.Config{"in another region": twoRegions, "in the database": withDatabase} {
 		t.Run(name, func(t *testing.T) {
-			run(t, cfg, func(t *testing.T, w *world) {
+			run(t, withPartialReplicas(cfg), func(t *testing.T, w *world) {
 				ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
 				room := ann.CreateRoom("tea")
 				ann.Say(room, "before")
@@ -126,7 +126,7 @@ func TestPagesByMessagesKeepTheirByteLimit(t *testing.T) {
 func TestPagesAreRawWhileARegionThatServesThemIsNotFinalized(t *testing.T) {
 	cfg := twoRegions
 	cfg.EntryVersions = map[string]uint32{"aa": state.VersionCurrentState - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(cfg), func(t *testing.T, w *world) {
 		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
 		room := ann.CreateRoom("tea")
 		w.aa.postMany(room, 2, event.Event{Kind: event.KindEdit, Ref: ann.Say(room, "first"), Text: "draft"})

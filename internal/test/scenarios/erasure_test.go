@@ -54,7 +54,7 @@ func TestErasureReachesTheStandbyWhileTheHomeIsDown(t *testing.T) {
 
 // A region erases the messages that it has, although it cannot read the earlier ones from a region that is down.
 func TestErasureContinuesWithoutTheHistoryRegion(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		tea := w.open("ben")
 		w.bb.say(tea, "ben", "an early secret")
 		w.add(tea, "ben", "ann")

@@ -47,7 +47,7 @@ func (r *readRoom) requireMarks() {
 }
 
 func TestFirstMemberFromARegionGetsTheMarks(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newReadRoom(t, w)
 		w.Cut("aa", "bb")
 		r.requireMarks()

@@ -23,7 +23,7 @@ func (w *world) addAndWait(t *testing.T, by *worldtest.User, room event.Conv, ad
 }
 
 func TestFirstMemberFromARegionGetsTheLastMessage(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		ann, eva := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("eva")
 		room := ann.CreateRoom("ticket")
 		listed := func() *event.Event {
@@ -63,7 +63,7 @@ func TestFirstMemberFromARegionGetsTheLastMessage(t *testing.T) {
 func TestLastMessageArrivesOverASlowLink(t *testing.T) {
 	cfg := twoRegions
 	cfg.Delay = 600 * time.Millisecond // a round trip takes longer than a request waits
-	run(t, cfg, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(cfg), func(t *testing.T, w *world) {
 		ann, eva := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("eva")
 		room := ann.CreateRoom("ticket")
 		ann.Say(room, "help")

@@ -225,7 +225,7 @@ func TestAStandbyCountsSilenceFromTheLastByteOfACongestedLink(t *testing.T) {
 
 // A page takes 8 s by itself, and four times as long beside a backlog.
 func TestRemoteHistoryAndSearchCrossANarrowLink(t *testing.T) {
-	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+	runDistant(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		old, busy := w.open("ann"), w.openRooms(12, "ann", "bea")
 		w.fill(50, longText, old)
 		w.add(old, "ann", "ben")
@@ -250,7 +250,7 @@ func TestRemoteHistoryAndSearchCrossANarrowLink(t *testing.T) {
 
 // Cid's home asks bb, which asks aa. The link that cc can see is idle meanwhile.
 func TestForwardedHistoryAndSearchCrossANarrowLink(t *testing.T) {
-	runDistant(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	runDistant(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 		old := w.open("ann")
 		w.fill(6, longText, old)
 		w.add(old, "ann", "ben")
@@ -283,7 +283,7 @@ func TestForwardedHistoryAndSearchCrossANarrowLink(t *testing.T) {
 
 // Ben's home reads the page from aa, and Ann's request is relayed there.
 func TestAnHTTPRequestWaitsForAPageOnANarrowLink(t *testing.T) {
-	runDistant(t, twoRegions, func(t *testing.T, w *world) {
+	runDistant(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		old := w.open("ann")
 		w.fill(50, longText, old)
 		w.add(old, "ann", "ben")

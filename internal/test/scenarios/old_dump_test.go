@@ -217,6 +217,41 @@ func TestMissingContentHoldsUpNoNewMember(t *testing.T) {
 	})
 }
 
+func TestBackfillWithoutADatabaseWaitsForContentThatMayStillExist(t *testing.T) {
+	join := func(d *oldDump) (*site, *worldtest.User) {
+		cc := d.home.w.cc
+		cat := cc.nodes.SignIn("cat")
+		d.restore(d.older)
+		d.waitForStatus(d.aa, 2)
+		require.NoError(d.t, d.aa.SignIn("amy").Add(d.t.Context(), d.room, "cat"))
+		cc.waitForBackfillProblem("restore a newer dump, or accept the loss")
+		return cc, cat
+	}
+
+	t.Run("in a newer dump", func(t *testing.T) {
+		withOldDump(t, func(_ *testing.T, d *oldDump) {
+			cc, cat := join(d)
+			d.restore(d.newer)
+			cc.waitForBackfills()
+			d.Isolate("cc")
+			d.requireHistory(cat, allTexts...)
+		})
+	})
+	t.Run("in an unreachable region", func(t *testing.T) {
+		withOldDump(t, func(t *testing.T, d *oldDump) {
+			cc, cat := join(d)
+			d.Cut("bb", "cc")
+			_, err := d.query(t.Context(), "UPDATE older SET accepted = true WHERE missing > 0")
+			require.NoError(t, err)
+			cc.waitForBackfillProblem("ask other regions")
+
+			d.Heal()
+			cc.waitForBackfills()
+			d.requireHistory(cat, withTwoLost...)
+		})
+	})
+}
+
 // Only the leader of the room's shard meets the error, but every node reports it.
 func TestStatusNamesTheErrorOfAStuckLink(t *testing.T) {
 	cfg := worldtest.Config{Voters: 2, EntryVersions: map[string]uint32{"bb": state.VersionMissingContent - 1}}

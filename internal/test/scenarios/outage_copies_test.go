@@ -34,7 +34,7 @@ func inEachOutage(t *testing.T, test func(t *testing.T, w *world, r *agedRoom, e
 	}
 
 	t.Run("partition", func(t *testing.T) {
-		run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+		run(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 			r := newAgedRoom(t, w.World)
 			w.Isolate("aa")
 			during(t, w, r, w.Heal)

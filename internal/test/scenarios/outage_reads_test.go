@@ -210,7 +210,7 @@ func (r *agedRoom) requireLiveAfterResume(cursor event.Cursor) *worldtest.User {
 }
 
 func TestPeopleReadWhatTheirRegionHasInAPartition(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		r.writeFresh()
 		w.Cut("aa", "bb")
@@ -223,7 +223,7 @@ func TestPeopleReadWhatTheirRegionHasInAPartition(t *testing.T) {
 }
 
 func TestPeopleReadWhatTheirRegionHasWhileAnotherIsStopped(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		w.Region("aa").Stop()
 		r.writeFresh()
@@ -269,7 +269,7 @@ func TestPeopleReadRecentMessagesWhileTheDatabaseIsSilent(t *testing.T) {
 }
 
 func TestSlowHistoryRegionOnlyShortensAPage(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}, Delay: 1100 * time.Millisecond}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{Regions: []string{"aa", "bb"}, Delay: 1100 * time.Millisecond}), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		r.writeFresh()
 
@@ -295,7 +295,7 @@ func (r *agedRoom) localTexts(isCurrent bool) (texts []string) {
 }
 
 func TestLocalPagesReachLateMessagesBelowTheHistoryStart(t *testing.T) {
-	run(t, worldtest.Config{Configure: forbidDetours}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{Configure: forbidDetours}), func(t *testing.T, w *world) {
 		r := &agedRoom{World: w.World, t: t, ann: w.Region("aa").SignIn("ann"), ben: w.Region("bb").SignIn("ben")}
 		cid := w.Region("cc").SignIn("cid")
 		r.id = r.ann.CreateRoom("tea", cid)
@@ -349,7 +349,7 @@ func TestLocalPagesReachLateMessagesBehindTrimmedOnes(t *testing.T) {
 }
 
 func TestThreadSaysWhenItsCountMayBeTooLow(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		r.writeFresh()
 		requireIncomplete := func(want bool) {
@@ -367,7 +367,7 @@ func TestThreadSaysWhenItsCountMayBeTooLow(t *testing.T) {
 }
 
 func TestMessagesAndChangesPassReadsThatWaitForASilentRegion(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		w.Cut("aa", "bb")
 
@@ -392,7 +392,7 @@ func forbidDetours(c *config.Config) { c.Detours.Enabled = false }
 
 // withStandIn runs a test in which cid's region cc also has the whole room, but bb's history region is aa.
 func withStandIn(t *testing.T, test func(*testing.T, *agedRoom)) {
-	run(t, worldtest.Config{Configure: forbidDetours}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{Configure: forbidDetours}), func(t *testing.T, w *world) {
 		require.NoError(t, w.WAN.SetDelay("aa", "bb", 200*time.Millisecond)) // the last snapshot decides
 		r := newAgedRoom(t, w.World, w.Region("cc").SignIn("cid"))
 		r.writeFresh()
@@ -455,7 +455,7 @@ func TestFormerReplicaDoesNotStandIn(t *testing.T) {
 }
 
 func TestRoomsOpenWhileTheStandbyThatIntroducedThemIsStopped(t *testing.T) {
-	cfg := worldtest.Config{Standbys: map[string]string{"aa": "cc"}, Configure: forbidDetours}
+	cfg := worldtest.Config{Standbys: map[string]string{"aa": "cc"}, Configure: forbidDetours, HasTightDisks: true}
 	run(t, cfg, func(t *testing.T, w *world) {
 		require.NoError(t, w.WAN.SetDelay("cc", "bb", 200*time.Millisecond)) // the last snapshot decides
 		r := newAgedRoom(t, w.World)
@@ -469,7 +469,7 @@ func TestRoomsOpenWhileTheStandbyThatIntroducedThemIsStopped(t *testing.T) {
 }
 
 func TestReadsThatWaitForASilentRegionHoldNoSlots(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
 		r.writeFresh()
 		var devices []*worldtest.User

@@ -51,7 +51,7 @@ func (s *site) requireMeasured(r *room, id event.ID) {
 // A region loses its whole commit log. It gets back what the others have of its users' conversations, including what
 // was said meanwhile. What nobody has counts as lost.
 func TestRegionWithoutLogGetsItsEventsBack(t *testing.T) {
-	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 
 		// All regions have this room from its beginning except bb, which reads the earlier events through aa.

@@ -113,7 +113,7 @@ func TestUserOfARemovedRegionCanMove(t *testing.T) {
 // After a removal, nothing depends on the region: not its users and their bots, not the history that others read from
 // it, and not its invitations.
 func TestRemovedRegionLeavesNothingBehind(t *testing.T) {
-	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 		users := []string{"ann", "ann:bot", "idle"}
 		aa.register(users...)
@@ -183,7 +183,7 @@ func TestRemovalNamesWhatStandsInItsWay(t *testing.T) {
 // A region is gone for good while the others still link it. They get what any of them has, and the result says what
 // none has.
 func TestRemovalOfALostRegionSavesWhatIsLeft(t *testing.T) {
-	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 		partial := w.open("ann")
 		aa.say(partial, "ann", "only in aa")

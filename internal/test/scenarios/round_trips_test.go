@@ -39,7 +39,7 @@ type distances struct {
 
 func newDistances(t *testing.T, regions, voters int) *distances {
 	t.Helper()
-	cfg := worldtest.Config{Voters: voters, Delay: nearTrip / 2}
+	cfg := worldtest.Config{Voters: voters, Delay: nearTrip / 2, HasTightDisks: true}
 	cfg.Configure = func(c *config.Config) { c.Probes.Every = 0 }
 	for i := range regions {
 		cfg.Regions = append(cfg.Regions, fmt.Sprintf("r%02d", i+1))

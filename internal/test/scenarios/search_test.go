@@ -45,7 +45,7 @@ func textsOf(found *wire.Found) (texts []string) {
 // A search also finds the messages from before the region's replica, in the region that has them. While that is down,
 // the result is incomplete.
 func TestSearchFindsMessagesFromBeforeTheReplica(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		aa, bb := w.aa, w.bb
 		tea := w.open("ann")
 		first := aa.say(tea, "ann", "first tea")

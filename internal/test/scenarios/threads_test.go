@@ -31,7 +31,7 @@ func (s *site) thread(r *room, q history.Query) (texts []string, replies int) {
 // A region whose replica begins after a message reads that message's thread through the history region, and adds the
 // newer replies. Threads that began later need no other region.
 func TestThreadBeginsBeforeTheReplica(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		aa, bb := w.aa, w.bb
 		tea := w.open("ann")
 		first := aa.say(tea, "ann", "first")
@@ -79,7 +79,7 @@ func TestThreadBeginsBeforeTheReplica(t *testing.T) {
 }
 
 func TestThreadListIsIncompleteWithoutTheRegionThatHasTheReplies(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		tea := w.open("ann")
 		answered, unanswered := w.aa.say(tea, "ann", "answered"), w.aa.say(tea, "ann", "unanswered")
 		w.aa.send(tea, "ann", wire.Send{Text: "answer", Ref: answered})

@@ -155,7 +155,7 @@ func TestErasureIsIncompleteWhileOnlyAPeerLinksARegion(t *testing.T) {
 
 // bb restarts without its link to aa, which is down and so shows no sign of life.
 func TestStaleLinksLoseNothing(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		aa, bb := w.aa, w.bb
 		tea := w.joinLate("ann", "ben")
 		w.waitUntilListed("aa")
@@ -192,7 +192,7 @@ func TestEventsThatOnlyCountAsLostOutliveTheirRegionsCopy(t *testing.T) {
 		return r
 	}
 
-	run(t, twoRegions, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(twoRegions), func(t *testing.T, w *world) {
 		moved, abandoned := giveUp(w, "ann"), giveUp(w, "abe")
 		w.aa.rehome("ann", "bb")
 		require.Equal(t, all, w.bb.messages(moved, local), "after a move")
@@ -206,7 +206,7 @@ func TestEventsThatOnlyCountAsLostOutliveTheirRegionsCopy(t *testing.T) {
 
 	cannotFill := twoRegions
 	cannotFill.EntryVersions = map[string]uint32{"aa": state.VersionRemoval - 1, "bb": state.VersionRemoval - 1}
-	run(t, cannotFill, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(cannotFill), func(t *testing.T, w *world) {
 		kept := giveUp(w, "ann")
 		w.aa.rehome("ann", "bb")
 		require.Equal(t, all, w.aa.messages(kept, local))
@@ -257,7 +257,7 @@ func TestRegionThatIsKeptAfterItsRemovalIsListedAgain(t *testing.T) {
 }
 
 func TestSeveralLostRegionsAreRemovedInTurn(t *testing.T) {
-	run(t, worldtest.Config{Regions: []string{"aa", "bb", "cc", "dd"}}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{Regions: []string{"aa", "bb", "cc", "dd"}}), func(t *testing.T, w *world) {
 		aa, bb, cc, dd := w.aa, w.bb, w.cc, w.site("dd")
 		ofCC, ofDD := w.joinLate("cid", "ann"), w.joinLate("dan", "ann")
 		w.add(ofDD, "ann", "ben")
@@ -304,7 +304,7 @@ func TestRemovalBeforeTheUpgradeNeedsConfirming(t *testing.T) {
 }
 
 func TestMoveSaysThatItWaitsForAnUnlinkedRegion(t *testing.T) {
-	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
+	run(t, withPartialReplicas(worldtest.Config{}), func(t *testing.T, w *world) {
 		w.joinLate("ann", "ben")
 		w.waitUntilListed("aa")
 		w.aa.stop()

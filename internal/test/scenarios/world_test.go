@@ -54,6 +54,12 @@ type site struct {
 // twoRegions is a world without cc.
 var twoRegions = worldtest.Config{Regions: []string{"aa", "bb"}}
 
+// withPartialReplicas pauses the backfills of a world without a database, unless something depends on them.
+func withPartialReplicas(cfg worldtest.Config) worldtest.Config {
+	cfg.HasTightDisks = cfg.Database == ""
+	return cfg
+}
+
 // withStandby is a world in which bb is the standby of aa from the start.
 var withStandby = worldtest.Config{Standbys: map[string]string{"aa": "bb"}}
 

@@ -41,7 +41,15 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawEarlyChecks(seed)
 	d.drawJourney(seed)
 	d.drawRemoval(seed)
+	d.drawTightDisks(seed)
 	return d.s
+}
+
+// drawTightDisks pauses the backfills of some scenarios. Otherwise they end so soon that few requests would find a
+// partial replica.
+func (d *drawer) drawTightDisks(seed uint64) {
+	d.rand = rand.New(rand.NewPCG(seed, 40)) //nolint:gosec // as in Draw
+	d.s.HasTightDisks = !d.s.HasDatabase && d.chance(40)
 }
 
 // drawer draws a scenario. It runs nothing, so it knows only which roles its steps have tried to give out, and what

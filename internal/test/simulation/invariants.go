@@ -41,7 +41,7 @@ func (a *audit) breaks(promise Promise, what string, c *copies, region, detail s
 	a.violations = append(a.violations, Violation{Promise: promise, Case: what, Detail: detail})
 }
 
-// checkReplicasExist checks that each member's home has a replica, and that their standby has a complete replica.
+// checkReplicasExist checks that each member's home and standby have a replica, and that they have backfilled it.
 func (a *audit) checkReplicasExist(c *copies) {
 	for _, s := range c.replicas {
 		for _, m := range s.members {
@@ -57,6 +57,8 @@ func (a *audit) checkReplicasExist(c *copies) {
 					detail := fmt.Sprintf("for %s up to %s (backfill pending: %v)",
 						m.User, there.HistoryStart, there.NeedsBackfill)
 					a.breaks(storesAreRight, "a standby lacks history", c, region, detail)
+				case len(there.HistoryStart) > 0 && !a.scenario.HasTightDisks:
+					a.breaks(storesAreRight, "a home lacks history", c, region, "up to "+there.HistoryStart.String())
 				case region != m.Home:
 					isHome := func(other event.Member) bool { return other.Home == region }
 					a.noteIf(!slices.ContainsFunc(s.members, isHome), stakeStandby)

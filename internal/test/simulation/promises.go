@@ -152,6 +152,9 @@ func (r *run) checkStatus(ctx context.Context) (all []Violation) {
 			return d.Setting == "auth.accounts.registration_only" // a run changes it behind the configuration's back
 		})
 		for _, p := range status.Problems(&s) {
+			if r.scenario.HasTightDisks && strings.Contains(p.What, "times log.reserve_bytes") {
+				continue
+			}
 			detail := fmt.Sprintf("in %s: %s: %s", region.Name, p.Where, p.What)
 			all = append(all, Violation{Promise: workFinishes, Case: "status has a problem", Detail: detail})
 		}
@@ -243,6 +246,9 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	for _, shard := range s.Shards {
 		if b := shard.Backlog; b != nil && (b.Rows > 0 || b.Why != "") {
 			return fmt.Errorf("the database lacks %d rows of shard %d %s", b.Rows, shard.Number, b.Why)
+		}
+		if b := shard.Backfill; b != nil && !r.scenario.HasTightDisks {
+			return fmt.Errorf("shard %d is backfilling %d conversations %s", shard.Number, b.Conversations, b.Why)
 		}
 	}
 	return nil

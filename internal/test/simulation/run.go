@@ -180,6 +180,7 @@ func (r *run) worldConfig() worldtest.Config {
 		Voters:         s.Voters,
 		Delay:          s.Delay,
 		Standbys:       r.standbys,
+		HasTightDisks:  s.HasTightDisks,
 		ObserveCommand: r.observeCommand,
 		Configure: func(c *config.Config) {
 			c.Auth.Accounts.Enabled, c.Auth.Accounts.SignUp, c.Auth.Accounts.AttemptsPerAddress = true, true, 0

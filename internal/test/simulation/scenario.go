@@ -35,9 +35,11 @@ type Scenario struct {
 	Standbys    map[string]string
 	Zone        []string // the regions of pinned rooms
 	HasDatabase bool
-	Limits      map[string]int32 // the values of knobs, by name
-	Users       []User
-	Steps       []Step
+	// HasTightDisks pauses the backfills in the background, so that replicas that begin late stay partial.
+	HasTightDisks bool
+	Limits        map[string]int32 // the values of knobs, by name
+	Users         []User
+	Steps         []Step
 }
 
 // User is a user with a token, who has signed in before the first step.
@@ -83,6 +85,9 @@ func (s *Scenario) String() string {
 	}
 	if s.HasDatabase {
 		line("database")
+	}
+	if s.HasTightDisks {
+		line("tight-disks")
 	}
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
 		line("limit", name, fmt.Sprint(s.Limits[name]))
@@ -139,6 +144,8 @@ func (s *Scenario) parseLine(first string, rest []string) (err error) {
 		return s.checkRegions(rest...)
 	case "database":
 		s.HasDatabase = true
+	case "tight-disks":
+		s.HasTightDisks = true
 	case "limit":
 		return s.parseLimit(rest)
 	case "user":

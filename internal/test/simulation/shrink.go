@@ -32,6 +32,7 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 		}
 	}
 	try(func(s *Scenario) { s.HasDatabase = false })
+	try(func(s *Scenario) { s.HasTightDisks = false })
 	try(func(s *Scenario) { s.Zone = nil })
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
 		try(func(s *Scenario) { delete(s.Limits, name) })

@@ -9,11 +9,11 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// A replica has no events below its history start; they are read through the history region. Backfill lowers the
-// history start when a member has moved here, because that user may edit or resend their earlier messages. A standby
-// backfills for the same reason, and so does a replica that lacks the first copy of a dup. A region with a database
-// backfills every replica. Dropping a replica raises the history start when no member's home is here any more: the
-// events are then read from a region that has them.
+// A replica has no events below its history start; they are read through the history region. A backfill lowers the
+// history start. Package history backfills every current replica in the background, and the log requests the backfills
+// that something depends on. A member who has moved here, or whose standby this is, may edit or resend their earlier
+// messages, and a dup needs its first copy. Dropping a replica raises the history start when no member's home is here
+// any more: the events are then read from a region that has them.
 //
 // Both run in steps, and the conversation is complete between any two steps.
 

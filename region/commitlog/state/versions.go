@@ -291,4 +291,6 @@ const (
 	// versionRestoredExpiries is the first version in which a restore deletes the trimmed events that have expired in
 	// the database.
 	versionRestoredExpiries = 9
+	// VersionBackfillEverywhere is the first version in which a region without a database backfills all its replicas.
+	VersionBackfillEverywhere = 9
 )

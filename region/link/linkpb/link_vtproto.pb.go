@@ -1609,6 +1609,20 @@ func (m *PageReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.AwaitsDump {
+		i--
+		if m.AwaitsDump {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0xfa
+		i--
+		dAtA[i] = 0x90
+	}
 	if m.IsFromReplica {
 		i--
 		if m.IsFromReplica {
@@ -3019,6 +3033,9 @@ func (m *PageReply) SizeVT() (n int) {
 		n += 4
 	}
 	if m.IsFromReplica {
+		n += 4
+	}
+	if m.AwaitsDump {
 		n += 4
 	}
 	n += len(m.unknownFields)
@@ -7509,6 +7526,26 @@ func (m *PageReply) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.IsFromReplica = bool(v != 0)
+		case 4002:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AwaitsDump", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.AwaitsDump = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/web/browser"
@@ -17,7 +18,8 @@ import (
 	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
-// withoutStandby is the configuration of a region that reads a room's earlier messages from the other region.
+// withoutStandby is the configuration of a region that reads a room's earlier messages from the other region. Its
+// disk reserve pauses the backfill.
 const withoutStandby = `
 region: %[1]s
 node: %[1]s-1
@@ -26,7 +28,7 @@ edge: { listen: "%[2]s", advertise: "http://%[2]s", origins: ["%[7]s"] }
 admin: { listen: "%[3]s" }
 peer: { listen: "%[4]s" }
 links: { %[5]s: ["%[6]s"] }
-log: { shards: 1 }
+log: { shards: 1, reserve_bytes: %[8]d }
 probes: { every: 0s }
 auth:
   keys:
@@ -44,13 +46,17 @@ func TestAppShowsWhatItsRegionHasInAnOutage(t *testing.T) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name+".secret"), []byte(strings.Repeat(name, 8)), 0o600))
 	}
 
+	disk, err := vfs.Default.GetDiskUsage(dir)
+	require.NoError(t, err)
+
 	addrs := parleytest.FreeAddresses(t, 7)
 	home := region{name: "us-east", edge: addrs[0], admin: addrs[1], peer: addrs[2]}
 	remote := region{name: "eu-west", edge: addrs[3], admin: addrs[4], peer: addrs[5]}
 	origin := "http://localhost" + addrs[6][strings.LastIndex(addrs[6], ":"):]
 	configure := func(r, other region) string {
 		file := filepath.Join(dir, r.name+".yaml")
-		text := fmt.Appendf(nil, withoutStandby, r.name, r.edge, r.admin, r.peer, other.name, other.peer, origin)
+		text := fmt.Appendf(nil, withoutStandby, r.name, r.edge, r.admin, r.peer, other.name, other.peer, origin,
+			disk.AvailBytes/4)
 		require.NoError(t, os.WriteFile(file, text, 0o600))
 		return file
 	}

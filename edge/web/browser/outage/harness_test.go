@@ -87,6 +87,7 @@ func start(t *testing.T, o outage) *deployment {
 	t.Helper()
 	d := &deployment{outage: o, edges: make(map[string]*proxy)}
 	cfg := worldtest.Config{Regions: []string{us, eu}, Shards: 1, Configure: d.configure}
+	cfg.HasTightDisks = o.source != database // so that old messages stay in the other region
 	if o.source == database {
 		cfg.Database = d.startPostgres(t)
 	}
