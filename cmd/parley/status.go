@@ -50,6 +50,7 @@ Tables:
                      SCHEDULER is the node that will make the next one
   ENCRYPTION KEY     how many rows, files and backups each key encrypts, as last counted. A key that
                      is "unused" can be retired
+  BACKFILL           conversations that still lack their older messages
   SEARCH INDEX       messages in each voter's index; one that is "40% built" lacks older messages
   STANDBY            the region that takes over if this one is lost, and the number of users whose
                      conversations it has or is copying
