@@ -180,7 +180,9 @@ func (f *Files) follow(ctx context.Context, shard shard.Shard, prefetches *sync.
 			for _, row := range batch.Rows {
 				switch change := row.Change.(type) {
 				case *state.EventAdded:
-					f.requestFiles(ctx, change.Event, prefetches)
+					if !change.IsInBackground { // its files would take the link that the backfill spares
+						f.requestFiles(ctx, change.Event, prefetches)
+					}
 				case *state.RecordChanged:
 					if u, _ := change.Record.(*logpb.UserHome); u.GetMoves() > 0 { // a first home changes no keeper
 						f.homesChanged.Store(true)

@@ -138,6 +138,20 @@ func TestBackfillGivesWayOnANarrowLink(t *testing.T) {
 	})
 }
 
+func TestBackfillLeavesAttachmentsWhereTheyAre(t *testing.T) {
+	run(t, twoRegions, func(t *testing.T, w *world) {
+		tea := w.open("ann")
+		early, _ := w.aa.sendFile(tea, "ann", "early")
+		w.add(tea, "ann", "ben")
+		w.bb.waitForHistory(tea)
+
+		late, _ := w.aa.sendFile(tea, "ann", "late") // a sender's files are fetched in turn
+		w.waitUntilStoredIn(late, "aa/files", "bb/copies")
+		require.False(t, w.bb.nodes.HasFile(early))
+		w.bb.requireFile(tea, "ben", early, "early")
+	})
+}
+
 // withHalfACopy runs a test when bb has copied the end of a room, in which amy and then ann have written five messages.
 func withHalfACopy(t *testing.T, test func(t *testing.T, w *world, tea *room, byAnn []event.ID)) {
 	knob.BackfillEvents.Turn(1)

@@ -116,6 +116,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		events[i] = e
 	}
 
+	source := eventSource{isBackfilled: true, isInBackground: !c.needsBackfill}
 	historyStart := slices.Clone(c.historyStart)
 	startStamp := c.historyStartStamp
 	for _, e := range slices.Backward(events) {
@@ -144,7 +145,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		if exists {
 			continue
 		}
-		if err := t.writeEvent(c, e, eventSource{isBackfilled: true}); err != nil {
+		if err := t.writeEvent(c, e, source); err != nil {
 			return Result{}, err
 		}
 	}
