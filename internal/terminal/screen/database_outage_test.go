@@ -47,7 +47,8 @@ func TestDirectMessagesWhileTheDatabaseIsStopped(t *testing.T) {
 	bob.Say(dm.ID, "live")
 	alice.shows("recent .*live")
 
+	// The unread messages have their own retries, and their own notice above the prompt.
 	require.NoError(t, server.Start(t.Context()))
-	screen := alice.shows(".*start of the conversation.*bob: old .*kept .*recent .*live.*")
+	screen := alice.shows(".*start of the conversation.*bob: old .*kept .*recent .*live >.*")
 	require.NotContains(t, screen, "unavailable")
 }
