@@ -343,3 +343,15 @@ test('more reactions load once they are available', async () => {
   await retried(t, redraw, 'history', page([message(2, { kind: 'reaction', ref: id(1) })]));
   assert.deepEqual([seqs(t.conv.log.events), redraw(), t.notices], [[1, 2], false, []]);
 });
+
+test('a room whose page was refused loads once the user is added again', async () => {
+  const t = await open(3);
+  const refusal = { t: 'error', code: 'not_found', message: 'no such conversation' };
+  await answer(t, 'history', refusal);
+  await answer(t, 'info', refusal);
+  assert.equal(t.conv.member, false);
+
+  await t.socket.frame(conversation({ kind: 'room', head: `${US}:5` }));
+  await answer(t, 'history', pageOf([4, 5]));
+  assert.deepEqual([seqs(t.conv.log.events), t.conv.error], [[4, 5], '']);
+});

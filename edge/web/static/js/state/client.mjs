@@ -607,6 +607,7 @@ export class Client {
     if (!Cursor.covers(c.log.cursor, head)) c.isListedStale = true;
     c.reading.keepUnread();
     c.log = new Log(Cursor.format(Cursor.max(c.log.cursor, head)));
+    c.error = '';
     if (this.thread?.c === c) this.thread.restart();
     if (c.id === this.open) this.pages.show(c);
     if (!Cursor.covers(c.head, head)) this.directory.refresh(c); // for its latest message, and the number of unread ones
