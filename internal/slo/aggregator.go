@@ -48,6 +48,7 @@ func NewAggregator() *Aggregator { return &Aggregator{aggregates: make(map[aggre
 func (c *Aggregator) Add(start time.Time, from, to string, skew time.Duration, all ...Timing) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	key := aggregateKey{minute: start.Unix() / 60, from: from, to: to}
 	aggregates := c.aggregates[key]
 	for n, one := range all {
@@ -59,6 +60,7 @@ func (c *Aggregator) Add(start time.Time, from, to string, skew time.Duration, a
 			aggregates = append(aggregates, key.newAggregate(one.What, NewTimes()))
 			c.aggregates[key] = aggregates
 		}
+
 		_ = aggregates[i].Times.Add(max(0, one.Time).Seconds()) // it fails only for invalid durations
 		aggregates[i].Skew = max(aggregates[i].Skew, skew)
 		if n == 0 && one.Time > c.slowAboveLocked(aggregates[i]) {

@@ -49,6 +49,7 @@ func joinBursts(seconds map[burstKey]Burst) []Burst {
 	keys := slices.SortedFunc(maps.Keys(seconds), func(a, b burstKey) int {
 		return cmp.Or(strings.Compare(a.stage, b.stage), a.magnitude-b.magnitude, a.second-b.second)
 	})
+
 	var all []Burst
 	for _, key := range keys {
 		b := seconds[key]
@@ -57,9 +58,11 @@ func joinBursts(seconds map[burstKey]Burst) []Burst {
 			all = append(all, b)
 			continue
 		}
+
 		last := &all[len(all)-1]
 		last.Last, last.Count, last.Longest = b.Last, last.Count+b.Count, max(last.Longest, b.Longest)
 	}
+
 	slices.SortStableFunc(all, func(a, b Burst) int { return cmp.Compare(b.Count, a.Count) })
 	return all[:min(len(all), maxBursts)]
 }

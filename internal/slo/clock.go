@@ -35,11 +35,13 @@ func (c *Clock) Compare(node string, sentAt, receivedAt, answeredAt, returnedAt 
 	if trip < 0 {
 		return // a clock was set during the request
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.node != node {
 		c.node, c.latest, c.next = node, [comparisons]comparison{}, 0
 	}
+
 	latest := comparison{
 		at:          returnedAt,
 		offset:      (receivedAt.Sub(sentAt) + answeredAt.Sub(returnedAt)) / 2,
@@ -50,6 +52,7 @@ func (c *Clock) Compare(node string, sentAt, receivedAt, answeredAt, returnedAt 
 			c.latest[i] = comparison{}
 		}
 	}
+
 	c.latest[c.next] = latest
 	c.next = (c.next + 1) % comparisons
 }

@@ -18,6 +18,7 @@ func Pack(aggregates []Aggregate) []*logpb.Minute {
 		if len(minutes) == 0 || minutes[len(minutes)-1].GetMinute() != at {
 			minutes = append(minutes, &logpb.Minute{Minute: at})
 		}
+
 		x := &logpb.Aggregate{
 			What: c.What,
 			From: c.From,
@@ -27,9 +28,11 @@ func Pack(aggregates []Aggregate) []*logpb.Minute {
 		}
 		x.Bursts = packBursts(c.Bursts)
 		c.Times.Encode(&x.Times, true)
+
 		m := minutes[len(minutes)-1]
 		m.Cells = append(m.Cells, x)
 	}
+
 	return minutes
 }
 

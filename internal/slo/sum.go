@@ -22,6 +22,7 @@ func (s *Sum) Add(m *logpb.Minute) error {
 			i = len(s.aggregates[at])
 			s.aggregates[at] = append(s.aggregates[at], at.newAggregate(x.GetWhat(), newSketch()))
 		}
+
 		aggregate := s.aggregates[at][i]
 		if err := aggregate.Times.DecodeAndMergeWith(x.GetTimes()); err != nil {
 			return err

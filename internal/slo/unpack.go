@@ -25,5 +25,6 @@ func Unpack(m *logpb.Minute) ([]Aggregate, error) {
 			return nil, fmt.Errorf("%s from %s to %s: %w", x.GetWhat(), x.GetFrom(), x.GetTo(), err)
 		}
 	}
+
 	return aggregates, nil
 }

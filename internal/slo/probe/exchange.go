@@ -79,6 +79,7 @@ func request[T wire.ServerFrame](socket *websocket.Conn, f wire.ClientFrame) (re
 		if _, msg, err = socket.ReadMessage(); err != nil {
 			break
 		}
+
 		var frame wire.ServerFrame
 		frame, err = wire.DecodeServer(msg)
 		switch frame := frame.(type) {
@@ -88,6 +89,7 @@ func request[T wire.ServerFrame](socket *websocket.Conn, f wire.ClientFrame) (re
 			return frame, nil
 		}
 	}
+
 	return response, err
 }
 

@@ -88,6 +88,7 @@ func (m *Monitor) Run(ctx context.Context) {
 	for region := range m.cfg.Targets() {
 		m.metrics.failures(region)
 	}
+
 	kinds, err := m.cfg.Record.LatestProbes(ctx, memory)
 	if err != nil {
 		m.cfg.Logger.Debug("cannot read the results of earlier probes", "err", err)
@@ -97,6 +98,7 @@ func (m *Monitor) Run(ctx context.Context) {
 	m.mu.Lock()
 	m.kinds = kinds
 	m.mu.Unlock()
+
 	var rounds sync.WaitGroup // they overlap if the interval is shorter than the timeout
 	defer rounds.Wait()
 	for previous := (time.Time{}); ; {
@@ -105,6 +107,7 @@ func (m *Monitor) Run(ctx context.Context) {
 		if !retry.Sleep(ctx, start.Sub(now)) {
 			return
 		}
+
 		if s := m.settings.Load(); s.Every > 0 && !start.Equal(previous) { // a timer can be early by the wall clock
 			rounds.Go(func() { m.probeAll(ctx, s, start) })
 		}
@@ -137,6 +140,7 @@ func (m *Monitor) probeAll(ctx context.Context, s *Settings, start time.Time) {
 		outcomes[region] = &outcome{region: region, previous: m.kinds[region]}
 	}
 	m.mu.Unlock()
+
 	conv := event.KeyedRoom(UserPrefix, strconv.FormatInt(start.Unix(), 10)) // each round tests one shard
 	began := time.Now()
 	var probing sync.WaitGroup
@@ -147,9 +151,11 @@ func (m *Monitor) probeAll(ctx context.Context, s *Settings, start time.Time) {
 		})
 	}
 	probing.Wait()
+
 	if ctx.Err() != nil || time.Since(began) > timeout+time.Second {
 		return // this node has stopped probing, or was suspended
 	}
+
 	for region, target := range m.cfg.Targets() {
 		if o := outcomes[region]; o != nil {
 			m.record(start, o, m.kindOf(o, target, outcomes))
@@ -222,11 +228,13 @@ func (m *Monitor) record(start time.Time, o *outcome, kind string) {
 	if kind == "" {
 		return
 	}
+
 	if o.err != nil {
 		o.elapsed = 0
 	}
 	m.cfg.Record.AddProbe(start, o.region, kind, o.elapsed)
 	m.metrics.add(o.region, kind, o.elapsed)
+
 	m.mu.Lock()
 	if o.err == nil || kind != o.previous { // a slow failure must not undo what a later round has found
 		m.kinds[o.region] = kind
@@ -237,6 +245,7 @@ func (m *Monitor) record(start time.Time, o *outcome, kind string) {
 		delete(m.logged, o.region)
 	}
 	m.mu.Unlock()
+
 	switch why := slo.SkipReason(kind); {
 	case isNew && why != "":
 		m.cfg.Logger.Info("region is not probed", "to", o.region, "why", why, "err", o.err)

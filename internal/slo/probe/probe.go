@@ -68,10 +68,12 @@ func (p *Prober) connect(urls map[string][]string) error {
 			delete(p.byRegion, region)
 		}
 	}
+
 	for region, at := range urls {
 		if p.byRegion[region] != nil || len(at) == 0 {
 			continue
 		}
+
 		u := &user{name: UserPrefix + region, urls: at, arrivals: make(map[string]chan time.Time)}
 		var err error
 		u.Client, err = client.New(client.Config{
@@ -88,8 +90,10 @@ func (p *Prober) connect(urls map[string][]string) error {
 		if err != nil {
 			return fmt.Errorf("region %s: %w", region, err)
 		}
+
 		p.byRegion[region] = u
 	}
+
 	return nil
 }
 
@@ -98,6 +102,7 @@ func (p *Prober) connect(urls map[string][]string) error {
 func (p *Prober) Probe(ctx context.Context, urls map[string][]string, timeout time.Duration) []Result {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+
 	regions := slices.Sorted(maps.Keys(urls))
 	connectErrs := make(map[string]error, len(regions)) // by region: why its probe user is not connected, or nil
 	connectErr := p.connect(urls)
@@ -106,6 +111,7 @@ func (p *Prober) Probe(ctx context.Context, urls map[string][]string, timeout ti
 		probing sync.WaitGroup
 		all     []Result
 	)
+
 	// Connecting gets half of the time, so that the messages have the other half if a user cannot sign in.
 	connectCtx, cancelConnect := context.WithTimeout(ctx, timeout/2)
 	defer cancelConnect()
@@ -118,6 +124,7 @@ func (p *Prober) Probe(ctx context.Context, urls map[string][]string, timeout ti
 		})
 	}
 	probing.Wait()
+
 	for _, from := range regions {
 		probing.Go(func() {
 			results := p.probeFrom(ctx, from, regions, connectErrs)
@@ -127,6 +134,7 @@ func (p *Prober) Probe(ctx context.Context, urls map[string][]string, timeout ti
 		})
 	}
 	probing.Wait()
+
 	slices.SortFunc(all, func(a, b Result) int { return strings.Compare(a.From+" "+a.To, b.From+" "+b.To) })
 	return all
 }
@@ -154,6 +162,7 @@ func (p *Prober) probeFrom(
 			p.byRegion[to].forget(key)
 		}
 	}()
+
 	var others []string
 	for _, to := range regions {
 		if to == from && len(regions) > 1 {
@@ -168,6 +177,7 @@ func (p *Prober) probeFrom(
 	if len(others) == 0 {
 		return results
 	}
+
 	start, err := p.byRegion[from].send(ctx, key, others)
 	for i := range results {
 		r := &results[i]
@@ -178,12 +188,14 @@ func (p *Prober) probeFrom(
 		if err != nil {
 			continue
 		}
+
 		if at, hasArrived := waitArrival(ctx, received[r.To]); hasArrived {
 			r.Latency = at.Sub(start)
 		} else {
 			r.Err = errors.New("did not arrive")
 		}
 	}
+
 	return results
 }
 

@@ -49,6 +49,7 @@ func (b *Builder) confirmOutages(records []slo.Incident) []slo.Incident {
 		if len(witnesses) == 0 {
 			continue
 		}
+
 		records = slices.DeleteFunc(records, func(i slo.Incident) bool {
 			return i.Kind == slo.KindOutage && i.Region == m.Region && i.End.Equal(forever)
 		})
@@ -59,11 +60,13 @@ func (b *Builder) confirmOutages(records []slo.Incident) []slo.Incident {
 			}
 		}
 	}
+
 	for _, i := range records {
 		if i.Kind == slo.KindRecovery {
 			outages = append(outages, unreachable(i, b.witnesses(i.Region), records)...)
 		}
 	}
+
 	return append(records, outages...)
 }
 
@@ -73,6 +76,7 @@ func unreachable(period slo.Incident, witnesses []string, records []slo.Incident
 	period.Kind = slo.KindOutage
 	period.Text = period.Describe()
 	parts := []slo.Incident{period}
+
 	for _, witness := range witnesses {
 		var seen []slo.Incident
 		for _, i := range records {
@@ -88,6 +92,7 @@ func unreachable(period slo.Incident, witnesses []string, records []slo.Incident
 		}
 		parts = seen
 	}
+
 	return parts
 }
 
@@ -98,6 +103,7 @@ func (b *Builder) countAvailability(regions []string, incidents []Incident) []Re
 			return o.Name == at.objective && o.Measure == config.Availability
 		})
 	})
+
 	all := []RegionAvailability{}
 	for _, region := range regions {
 		a := RegionAvailability{Region: region}
@@ -107,12 +113,14 @@ func (b *Builder) countAvailability(regions []string, incidents []Incident) []Re
 		if since, ok := b.coveredSince(region, outages); ok {
 			a.Seconds, a.DownSeconds = b.countSeconds(region, later(since, b.cfg.From), outages)
 		}
+
 		if a.Seconds > 0 {
 			share := 1 - float64(a.DownSeconds)/float64(a.Seconds)
 			a.Share = &share
 		}
 		all = append(all, a)
 	}
+
 	return all
 }
 
@@ -147,6 +155,7 @@ func (b *Builder) countSeconds(region string, from time.Time, outages []Incident
 			down[s/60] |= 1 << (s % 60)
 		}
 	}
+
 	c := slo.Aggregate{What: slo.Uptime, From: region, To: region, Times: slo.NewTimes()}
 	for minute := first / 60; first < last && minute*60 < last; minute++ {
 		all := count(float64(min(last, minute*60+60) - max(first, minute*60)))
@@ -156,5 +165,6 @@ func (b *Builder) countSeconds(region string, from time.Time, outages []Incident
 		b.countObjectives(c)
 		seconds, downSeconds = seconds+all, downSeconds+c.Bad
 	}
+
 	return seconds, downSeconds
 }

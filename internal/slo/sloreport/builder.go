@@ -81,6 +81,7 @@ func New(cfg Config) *Builder {
 	if cfg.JudgesWholePeriod {
 		cfg.Objectives = withMinWindow(*cfg.Objectives, cfg.To.Sub(cfg.From.Truncate(time.Minute)))
 	}
+
 	return &Builder{
 		cfg:      cfg,
 		step:     stepOf(cfg.To.Sub(cfg.From)),
@@ -141,6 +142,7 @@ func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 		b.regions[c.From], b.regions[c.To] = true, true
 		return b.probes.add(c, b.minuteKeyOf(c).minute)
 	}
+
 	at := key{c.What, Pair{c.From, c.To}}
 	t := b.totals[at]
 	if t == nil {
@@ -150,14 +152,17 @@ func (b *Builder) add(c slo.Aggregate, others []slo.Aggregate) error {
 	if err := t.add(c); err != nil {
 		return err
 	}
+
 	b.regions[c.From], b.regions[c.To] = true, true
 	b.countObjectives(c)
 	b.countRequests(c)
 	b.addLosses(c, others)
+
 	i := int(c.Minute.Sub(b.firstSpan()) / b.step)
 	if err := b.waits.add(c, i); err != nil {
 		return err
 	}
+
 	if c.What != slo.Delivery {
 		return nil
 	}
@@ -244,16 +249,19 @@ func (b *Builder) delivery(pair Pair) Delivery {
 	if way, ok := b.cfg.Objectives.Distance(pair.From, pair.To); ok && pair.From != pair.To {
 		d.NetworkMS = milli(way.Seconds())
 	}
+
 	t := b.totals[key{slo.Delivery, pair}]
 	if t == nil {
 		return d
 	}
 	d.Span, d.ClocksMS = t.span(b.cfg.From), milli(t.skew.Seconds())
+
 	for _, what := range parts {
 		if p := b.totals[key{what, pair}]; p != nil && !p.times.IsEmpty() {
 			d.Parts = append(d.Parts, Part{What: what, MeanMS: p.mean(), P99MS: p.quantile(.99)})
 		}
 	}
+
 	for start := b.firstSpan(); start.Before(b.cfg.To); start = start.Add(b.step) {
 		i := len(d.OverTime)
 		if i < len(t.spans) {
@@ -262,6 +270,7 @@ func (b *Builder) delivery(pair Pair) Delivery {
 			d.OverTime = append(d.OverTime, Span{Start: start})
 		}
 	}
+
 	return d
 }
 

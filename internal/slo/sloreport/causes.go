@@ -90,6 +90,7 @@ func (l *tally) add(f *fault, a account, n float64) {
 	case a.stage == slo.Write || a.stage == slo.HandOver:
 		who.place.From = a.To
 	}
+
 	c := l.index[who]
 	if c == nil {
 		c = &charge{
@@ -98,12 +99,14 @@ func (l *tally) add(f *fault, a account, n float64) {
 		}
 		l.index[who], l.charges = c, append(l.charges, c)
 	}
+
 	c.pairs[a.Pair] = true
 	c.on[objectiveKey{a.objective, a.Pair}] += n
 	if a.isCounted {
 		c.bad[a.effect] += n
 		l.bad[a.effect] += n
 	}
+
 	if a.objective != "" || a.effect == LongWaits {
 		spent := n / max(1, l.allowed[a.objective])
 		c.spent, l.spent = c.spent+spent, l.spent+spent
@@ -123,14 +126,17 @@ func (b *Builder) causes(r *Report) []Cause {
 	for _, o := range r.Objectives {
 		l.allowed[o.Name] += float64(o.Events) * (1 - o.Target)
 	}
+
 	var worst objectiveKey
 	if len(r.Objectives) > 0 && r.Objectives[0].State == Spent {
 		worst = objectiveKey{r.Objectives[0].Name, r.Objectives[0].Pair}
 	}
+
 	l.addDowntime(r, faults)
 	l.addLosses(b.losses, faults)
 	l.blameOtherRegions(r.Objectives)
 	slices.SortStableFunc(l.charges, func(x, y *charge) int { return cmp.Compare(y.spent, x.spent) })
+
 	causes, ofWorst, most := []Cause{}, 0, 0.0
 	for _, c := range l.charges {
 		cause := l.cause(r, c)
@@ -145,6 +151,7 @@ func (b *Builder) causes(r *Report) []Cause {
 	if most > 0 {
 		causes[ofWorst].isOfWorst = true
 	}
+
 	return topCauses(causes, maxCauses)
 }
 
@@ -176,6 +183,7 @@ func (l *tally) blameOtherRegions(results []Result) {
 			byRegion[at][c.fault.Region] += n
 		}
 	}
+
 	for i, o := range results {
 		for region, n := range byRegion[objectiveKey{o.Name, o.Pair}] {
 			if region != o.From && region != o.To && round(2*n, 1000) > float64(o.Bad) {
@@ -194,6 +202,7 @@ func (l *tally) addDowntime(r *Report, faults []*fault) {
 		}
 		a := account{Pair: o.Pair, effect: Downtime, objective: o.Name, isCounted: !counted[o.Pair]}
 		counted[o.Pair] = true
+
 		from, rest := r.To.Add(-time.Duration(o.Hours*float64(time.Hour))), float64(o.Bad)
 		var outages []*fault
 		var sum time.Duration
@@ -202,6 +211,7 @@ func (l *tally) addDowntime(r *Report, faults []*fault) {
 				outages, sum = append(outages, f), sum+d
 			}
 		}
+
 		if rest > 0 && sum == 0 {
 			l.add(nil, a, rest)
 		}
@@ -225,6 +235,7 @@ func (l *tally) addLosses(losses []loss, faults []*fault) {
 				near = append(near, f)
 			}
 		}
+
 		active = active[begun-len(near):] // without those that have ended
 		copy(active, near)
 		switch {
@@ -246,6 +257,7 @@ func (l *tally) cause(r *Report, c *charge) Cause {
 		Stage: c.stage, Title: c.stageTitle(), Pairs: slices.SortedFunc(maps.Keys(c.pairs), Pair.compare),
 		Consequences: []Incident{}, Traces: []string{},
 	}
+
 	if l.spent > 0 {
 		cause.Share = round(c.spent/l.spent, 1000)
 	}
@@ -254,6 +266,7 @@ func (l *tally) cause(r *Report, c *charge) Cause {
 		cause.Consequences = append(cause.Consequences, c.fault.consequences...)
 		cause.Title = r.faultTitle(&cause)
 	}
+
 	for _, what := range slices.Sorted(maps.Keys(c.bad)) {
 		if n := count(c.bad[what]); n > 0 && (what != ReportedWaits || len(c.bad) == 1) {
 			share := round(c.bad[what]/l.bad[what], 1000)
@@ -263,6 +276,7 @@ func (l *tally) cause(r *Report, c *charge) Cause {
 	slices.SortStableFunc(cause.Effects, func(x, y Effect) int {
 		return cmp.Compare(c.spentOn[y.What], c.spentOn[x.What])
 	})
+
 	if len(cause.Effects) > 0 {
 		cause.Text = cause.Effects[0].String() + ": " + cause.Title
 	}
@@ -289,11 +303,13 @@ func (r *Report) faultTitle(c *Cause) string {
 		i, c.Consequences[back], back = c.Consequences[back], i, -1
 		c.Incident = &i
 	}
+
 	text := i.Text
 	if back >= 0 {
 		text = strings.Replace(text, i.Peer+" to "+i.Region,
 			"between "+min(i.Peer, i.Region)+" and "+max(i.Peer, i.Region), 1)
 	}
+
 	switch {
 	case i.End == nil:
 		return text + " since " + r.at(i.Start)

@@ -51,6 +51,7 @@ func (b *Builder) toIncidents(records []slo.Incident) []Incident {
 		if isLater || i.End.Before(b.cfg.From.Truncate(time.Minute)) {
 			continue
 		}
+
 		x := Incident{Start: i.Start, Region: i.Region, Kind: i.Kind, Text: i.Text, Node: i.Node, Peer: i.Peer}
 		if i.Kind == slo.KindNodeCutOff && i.Observer != i.Node {
 			x.OtherNode = i.Observer
@@ -60,6 +61,7 @@ func (b *Builder) toIncidents(records []slo.Incident) []Incident {
 		}
 		incidents = append(incidents, x)
 	}
+
 	slices.SortStableFunc(incidents, func(a, b Incident) int { return b.Start.Compare(a.Start) })
 	return incidents
 }
@@ -100,6 +102,7 @@ func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
 	isView := func(i slo.Incident) bool {
 		return byObserver && (i.Kind == slo.KindNodeDown || i.Kind == slo.KindNoLeader || i.Kind == slo.KindLinkLossy)
 	}
+
 	compare := func(a, b slo.Incident) int {
 		order := cmp.Or(strings.Compare(a.Region, b.Region), strings.Compare(a.Kind, b.Kind),
 			strings.Compare(a.Text, b.Text))
@@ -108,6 +111,7 @@ func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
 		}
 		return order
 	}
+
 	slices.SortFunc(records, func(a, b slo.Incident) int { return cmp.Or(compare(a, b), a.Start.Compare(b.Start)) })
 	for _, i := range records {
 		slack := noticeSlack
@@ -120,6 +124,7 @@ func join(records []slo.Incident, byObserver bool) (joined []slo.Incident) {
 			joined = append(joined, i)
 		}
 	}
+
 	return joined
 }
 

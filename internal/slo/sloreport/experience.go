@@ -63,12 +63,14 @@ func (b *Builder) addExperience(r *Report) {
 		waits[region] = b.believedWaits(region, r.Incidents)
 		r.Summary.Waited += waits[region].events()
 	}
+
 	for i := range r.Deliveries {
 		d := &r.Deliveries[i]
 		t, w := b.totals[key{slo.Delivery, d.Pair}], waits[d.From]
 		if t == nil {
 			continue
 		}
+
 		share := min(1, float64(d.Events)/b.sent(d.From))
 		all.merge(d.addWaits(t, w, share), 1)
 		for n := range d.OverTime {
@@ -79,6 +81,7 @@ func (b *Builder) addExperience(r *Report) {
 			d.OverTime[n].addWaits(span, w.spans[n], share)
 		}
 	}
+
 	if s := &r.Summary; s.P99MS != nil {
 		s.P99WithWaitsMS = slower(s.P99MS, all.quantile(.99))
 	}
@@ -130,11 +133,13 @@ func (b *Builder) omissions(r *Report, waits map[string]*total) []string {
 			catchUps.add(c.Region, c.Messages, c.LongestMS)
 		}
 	}
+
 	for _, w := range r.Waits {
 		if n := w.Reported - min(w.Reported, waits[w.Region].events()); float64(n) >= tail*b.sent(w.Region) {
 			unconfirmed.add(w.Region, n, *w.LongestMS)
 		}
 	}
+
 	for _, a := range r.Availability { // a client that gives up, or still waits, has reported nothing
 		down := 1 - *cmp.Or(a.Share, new(1.0))
 		if down >= tail && float64(waits[a.Region].events()) < down/2*b.sent(a.Region) {
@@ -144,12 +149,14 @@ func (b *Builder) omissions(r *Report, waits map[string]*total) []string {
 			packetLoss.add(a.Region, 0, 0)
 		}
 	}
+
 	texts := []string{}
 	describe := func(o omission, what string) {
 		if len(o.regions) > 0 {
 			texts = append(texts, what+" "+listPairs(o.regions))
 		}
 	}
+
 	describe(unconfirmed, fmt.Sprintf("%s of up to %s",
 		countOf(unconfirmed.count, "unconfirmed wait"), formatWait(unconfirmed.longestMS)))
 	describe(catchUps, fmt.Sprintf("%s received up to %s late after a reconnect",

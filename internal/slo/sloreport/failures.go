@@ -48,12 +48,14 @@ func (b *Builder) failed() []Minute {
 			}
 		}
 	}
+
 	var minutes []Minute
 	for at, n := range sums {
 		if n.bad > 0 {
 			minutes = append(minutes, Minute{Start: b.startOf(at.minute), Pair: at.Pair, Events: n.events, Bad: n.bad})
 		}
 	}
+
 	slices.SortFunc(minutes, func(x, y Minute) int {
 		return cmp.Or(cmp.Compare(y.Bad, x.Bad), x.Start.Compare(y.Start), x.compare(y.Pair))
 	})

@@ -78,6 +78,7 @@ func (f *fault) leadsTo(other *fault) bool {
 	if f.overlap(other.Start.Add(-reactionTime), other.Start.Add(reactionTime/2)) < 0 {
 		return false
 	}
+
 	switch {
 	case other.Kind == slo.KindUnreachable: // it spends budget itself unless it begins and ends with another fault
 		return f.hasRegion(other.Region) && !f.isDowntime() && f.Kind != slo.KindElection &&
@@ -137,6 +138,7 @@ func (f *fault) reach(a account) int {
 		}
 		return unrelated
 	}
+
 	isInStage := true
 	switch a.stage {
 	case slo.Commit:
@@ -164,6 +166,7 @@ func blame(faults []*fault, l loss, from, to time.Time) *fault {
 		if l.isVague && f.root.Kind == slo.KindElection { // a moment does not explain a minute
 			continue
 		}
+
 		score := []int{1, reach, int(f.overlap(from, end) / time.Second), -f.Rank()}
 		if f.root.Kind == slo.KindElection {
 			score[0] = 0
@@ -172,5 +175,6 @@ func blame(faults []*fault, l loss, from, to time.Time) *fault {
 			best, bestScore = f, score
 		}
 	}
+
 	return best
 }

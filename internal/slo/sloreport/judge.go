@@ -42,12 +42,14 @@ func (b *Builder) countObjectives(c slo.Aggregate) {
 		if measureNames[o.Measure] != c.What || !ok || age > o.Window {
 			continue
 		}
+
 		at := objectiveKey{o.Name, Pair{c.From, c.To}}
 		t := b.counts[at]
 		if t == nil {
 			t = &objectiveCount{recent: make([]struct{ events, bad uint64 }, len(recent))}
 			b.counts[at] = t
 		}
+
 		all, bad, badDespiteClockError := events(c), c.Bad, c.Bad
 		if limit > 0 {
 			bad += countAbove(c.Times, limit)
@@ -93,6 +95,7 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			distanceKnown = false
 			continue
 		}
+
 		r := Result{
 			Name:         o.Name,
 			Title:        o.Title,
@@ -108,6 +111,7 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			worst:        b.worstRequests(key{measureNames[o.Measure], pair}),
 			UsesDefault:  o.Within.OneWay && !isListed,
 		}
+
 		if t := b.counts[objectiveKey{o.Name, pair}]; t != nil && t.events > 0 {
 			r.Events, r.Bad, r.BadSure = t.events, t.bad, t.badDespiteClockError
 			used := rate(t.bad, t.events, o.Target)
@@ -115,10 +119,12 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 			if used > 1+1e-9 { // the tolerance is for rounding: 1 bad event of 100 meets a target of 99 %
 				r.State = Spent
 			}
+
 			r.TooFew = o.Measure != config.Availability && isTooFew(t.bad, t.events, o.Target) // time is no sample
 			if r.TooFew && t.bad > 0 {
 				r.State = NoData
 			}
+
 			for i, d := range recent {
 				if d.Hours() < r.Hours {
 					r.Burn = append(r.Burn, Burn{
@@ -129,8 +135,10 @@ func (b *Builder) results(pair Pair) (all []Result, distanceKnown bool) {
 				}
 			}
 		}
+
 		all = append(all, r)
 	}
+
 	return all, distanceKnown
 }
 

@@ -26,12 +26,14 @@ func groupLinks(records []slo.Incident, regions int) (grouped []slo.Incident) {
 	if regions <= maxFewRegions {
 		return records
 	}
+
 	slices.SortStableFunc(records, func(a, b slo.Incident) int { return a.Start.Compare(b.Start) })
 	isMerged := make([]bool, len(records))
 	for n, first := range records {
 		if isMerged[n] {
 			continue
 		}
+
 		for _, region := range []string{first.Region, first.Peer} {
 			group, peers := first, make(map[string]bool)
 			members := failedTogether(records[n:], isMerged[n:], region)
@@ -43,6 +45,7 @@ func groupLinks(records []slo.Incident, regions int) (grouped []slo.Incident) {
 			if 2*len(peers) < regions || members[0] != 0 {
 				continue
 			}
+
 			for _, m := range members {
 				isMerged[n+m] = true
 			}
@@ -51,8 +54,10 @@ func groupLinks(records []slo.Incident, regions int) (grouped []slo.Incident) {
 			first = group
 			break
 		}
+
 		grouped = append(grouped, first)
 	}
+
 	return grouped
 }
 
@@ -63,6 +68,7 @@ func failedTogether(records []slo.Incident, isMerged []bool, region string) (mem
 	if linkStates[first.Kind] == "" || first.Peer == "" {
 		return nil
 	}
+
 	for n, i := range records {
 		if i.Start.Sub(first.Start) > reactionTime {
 			break
@@ -71,6 +77,7 @@ func failedTogether(records []slo.Incident, isMerged []bool, region string) (mem
 			members = append(members, n)
 		}
 	}
+
 	byEnd := slices.SortedFunc(slices.Values(members), func(a, b int) int {
 		return records[a].End.Compare(records[b].End)
 	})

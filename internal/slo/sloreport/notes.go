@@ -28,6 +28,7 @@ func (r *Report) Verdict() string {
 			met++
 		}
 	}
+
 	number := func(n int) string { return formatNumber(count(float64(n))) }
 	all := number(len(r.Objectives))
 	switch {
@@ -89,6 +90,7 @@ func (r *Report) Notes() []Note {
 		notes = append(notes, Note{true, fmt.Sprintf("%s did not respond, so data for deliveries to %s is missing: %s.",
 			a.Who, plural(a.Count, "it", "them"), a.Why)})
 	}
+
 	empty := make(map[string][]Pair)
 	var titles []string
 	spent, burning, few, explained := 0, 0, 0, make(map[key]bool)
@@ -99,6 +101,7 @@ func (r *Report) Notes() []Note {
 			if spent > maxSeparateRows {
 				continue
 			}
+
 			text := o.missedText()
 			if o.CausedBy != "" {
 				text += " The cause was in " + o.CausedBy + "."
@@ -132,6 +135,7 @@ func (r *Report) Notes() []Note {
 			}
 		}
 	}
+
 	if more := spent - maxSeparateRows; more > 0 {
 		notes = append(notes, Note{true, fmt.Sprintf("%d more %s not met.", more, plural(more, "is", "are"))})
 	}
@@ -139,6 +143,7 @@ func (r *Report) Notes() []Note {
 		notes = append(notes, Note{false, fmt.Sprintf("%d more %s will run out within a week.",
 			more, plural(more, "budget", "budgets"))})
 	}
+
 	if few > 0 {
 		notes = append(notes, Note{false, fmt.Sprintf("%d %s bad events, but too few events to judge. "+
 			"Report on a longer period.", few, plural(few, "objective has", "objectives have"))})
@@ -146,6 +151,7 @@ func (r *Report) Notes() []Note {
 	if doubt := r.clockDoubt(); doubt != "" {
 		notes = append(notes, Note{false, doubt})
 	}
+
 	for _, title := range titles {
 		notes = append(notes, Note{true, fmt.Sprintf("%s: no data %s. If there is no user traffic, run parley probe.",
 			title, listPairs(empty[title]))})
@@ -155,6 +161,7 @@ func (r *Report) Notes() []Note {
 			"Regions keep measurements for %v days, so there is no data before %s.",
 			slo.Retention.Hours()/24, oldest.UTC().Format(dayAndTime))})
 	}
+
 	return append(notes, r.distanceNotes()...)
 }
 
@@ -167,6 +174,7 @@ func (r *Report) distanceNotes() (notes []Note) {
 		}
 	}
 	slices.SortFunc(unlisted, Pair.compare)
+
 	if len(unlisted) > 0 {
 		notes = append(notes, Note{false, fmt.Sprintf(
 			"Thresholds are lenient %s: to tighten them, add one_way latencies to the objectives file.",
@@ -177,6 +185,7 @@ func (r *Report) distanceNotes() (notes []Note) {
 			"No objective %s: add default_one_way or a one_way latency to the objectives file.",
 			listPairs(r.NoObjective))})
 	}
+
 	return notes
 }
 

@@ -65,17 +65,20 @@ func (a timeAxis) ticks() []tick {
 			break
 		}
 	}
+
 	var ticks []tick
 	for t := a.begin.Truncate(every); a.x(t) < 97; t = t.Add(every) {
 		if a.x(t) < 3 {
 			continue
 		}
+
 		label := t.UTC().Format(layout)
 		if !t.Equal(t.Truncate(day)) {
 			label = t.UTC().Format("15:04")
 		}
 		ticks = append(ticks, tick{a.x(t), label})
 	}
+
 	return ticks
 }
 
@@ -104,10 +107,12 @@ func plotOf(p50, p99 []float64, limit float64) plot {
 	if len(known) == 0 {
 		return plot{}
 	}
+
 	least, most := slices.Min(known), slices.Max(known)
 	top := roundUp(1.05 * most)
 	y := func(v float64) percent { return percent(100 * (1 - v/top)) }
 	levels := []float64{0, top / 2, top}
+
 	isLog := most > 20*least
 	if isLog {
 		low, high := math.Floor(math.Log10(least/1.5)), math.Ceil(math.Log10(most))
@@ -117,6 +122,7 @@ func plotOf(p50, p99 []float64, limit float64) plot {
 			levels = append(levels, math.Pow(10, e))
 		}
 	}
+
 	c := plot{IsLog: isLog, P50: linePath(p50, y), P99: linePath(p99, y)}
 	for _, v := range levels {
 		c.Grid = append(c.Grid, tick{y(v), strings.Replace(formatMS(v), ",000\u00a0ms", "\u00a0s", 1)})
@@ -187,16 +193,19 @@ func (p page) Charts() excerpt[pairChart] {
 			urgency[o.Pair], limits[o.Pair] = len(p.Objectives)-i, min(o.WithinMS, cmp.Or(limits[o.Pair], o.WithinMS))
 		}
 	}
+
 	for _, d := range p.Deliveries {
 		if d.Events == 0 {
 			continue
 		}
+
 		var p50, p99 []float64
 		for _, s := range d.OverTime {
 			p50, p99 = append(p50, plotted(s, s.P50MS)), append(p99, plotted(s, s.P99MS))
 		}
 		c := pairChart{d, plotOf(p50, p99, limits[d.Pair])}
 		c.Plot.Height, c.Plot.Label = 72, "p50 and p99 latency over time, "+d.Pair.String()
+
 		for _, cause := range topCauses(p.Causes, listedCauses) {
 			if cause.Incident != nil && slices.Contains(cause.Pairs, d.Pair) {
 				c.Plot.Bands = append(c.Plot.Bands, p.timeAxis().span(*cause.Incident, p.To))
@@ -204,6 +213,7 @@ func (p page) Charts() excerpt[pairChart] {
 		}
 		charts = append(charts, c)
 	}
+
 	slices.SortStableFunc(charts, func(a, b pairChart) int { return urgency[b.Pair] - urgency[a.Pair] })
 	return excerptOf(charts, shownPairs)
 }

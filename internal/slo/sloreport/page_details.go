@@ -38,6 +38,7 @@ func (p page) StageRows() excerpt[stageRow] {
 			rows, longest = append(rows, row), max(longest, row.Mean)
 		}
 	}
+
 	for i, row := range rows {
 		x := percent(0)
 		for _, part := range row.Parts {
@@ -45,6 +46,7 @@ func (p page) StageRows() excerpt[stageRow] {
 			rows[i].Bars, x = append(rows[i].Bars, bar), x+bar.Width
 		}
 	}
+
 	slices.SortStableFunc(rows, func(a, b stageRow) int { return cmp.Compare(b.Mean, a.Mean) })
 	return excerptOf(rows, shownPairs)
 }
@@ -68,6 +70,7 @@ func (p page) Waterfalls() []waterfall {
 			linked[t.ID] = true
 		}
 	}
+
 	var all []waterfall
 	spare := leastTraces - len(linked)
 	for _, t := range p.Traces {
@@ -77,6 +80,7 @@ func (p page) Waterfalls() []waterfall {
 				continue
 			}
 		}
+
 		w, end := waterfall{Trace: t}, .1
 		for _, s := range t.Stages {
 			end = max(end, s.StartMS+s.DurationMS)
@@ -86,8 +90,10 @@ func (p page) Waterfalls() []waterfall {
 			x := min(max(percent(100*s.StartMS/end), 0), 100-narrowest)
 			w.Rows = append(w.Rows, waterfallRow{s, x, max(percent(100*s.DurationMS/end), narrowest)})
 		}
+
 		all = append(all, w)
 	}
+
 	return all
 }
 
@@ -112,12 +118,14 @@ func (p page) TrafficTable() trafficTable {
 	for _, t := range p.Traffic {
 		most = max(most, t.Bytes)
 	}
+
 	for _, t := range p.Traffic {
 		rows = append(rows, trafficRow{t, 100 * percent(t.Bytes) / percent(most)})
 		table.Bytes += t.Bytes
 		table.MonthlyBytes += t.MonthlyBytes
 		table.IsPartial = table.IsPartial || t.Partial
 	}
+
 	slices.SortStableFunc(rows, func(a, b trafficRow) int { return cmp.Compare(b.Bytes, a.Bytes) })
 	table.excerpt = excerptOf(rows, shownPairs)
 	return table

@@ -40,6 +40,7 @@ func listIncidents(incidents []Incident) string {
 	slices.SortStableFunc(incidents, func(a, b Incident) int {
 		return cmp.Or(a.Rank()-b.Rank(), cmp.Compare(b.length(), a.length()), strings.Compare(a.Text, b.Text))
 	})
+
 	var texts []string
 	seen := make(map[string]bool)
 	for _, i := range incidents {
@@ -52,6 +53,7 @@ func listIncidents(incidents []Incident) string {
 		}
 		seen[i.Text] = true
 	}
+
 	list := excerptOf(texts, 2)
 	if list.Hidden > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(list.Shown, ", "), list.Hidden)

@@ -69,6 +69,7 @@ func (p page) WorstPairs() worstPairs {
 	for _, c := range cells {
 		counts[c.Tone]++
 	}
+
 	var parts []string
 	for i, state := range []string{"over budget", "at risk", "within budget", "not judged"} {
 		if n := counts[tones[i]]; n > 0 {
@@ -76,11 +77,13 @@ func (p page) WorstPairs() worstPairs {
 		}
 	}
 	overall := countOf(uint64(len(cells)), "pair") + ": " + strings.Join(parts, ", ")
+
 	cells = slices.DeleteFunc(cells, func(c matrixCell) bool { return c.Sign == "" && c.Objective.Bad == 0 })
 	slices.SortStableFunc(cells, func(a, b matrixCell) int {
 		return cmp.Or(slices.Index(tones, a.Tone)-slices.Index(tones, b.Tone),
 			cmp.Compare(a.Objective.BudgetLeft, b.Objective.BudgetLeft), cmp.Compare(b.p99MS, a.p99MS))
 	})
+
 	var rows []worstPair
 	for _, c := range cells {
 		i := slices.IndexFunc(rows, func(r worstPair) bool { return r.From == c.From && r.hasOnlyWaits() })
@@ -90,6 +93,7 @@ func (p page) WorstPairs() worstPairs {
 			rows = append(rows, worstPair{matrixCell: c})
 		}
 	}
+
 	return worstPairs{rows, overall}
 }
 

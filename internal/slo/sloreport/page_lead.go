@@ -84,6 +84,7 @@ func (p page) KeyNumbers() []keyNumber {
 	if s.Availability != nil {
 		availability.badge, availability.Caption = badge{Text: formatAvailability(*s.Availability)}, p.downtimeText()
 	}
+
 	left := keyNumber{badge: unknown, Label: "Error budget left", Caption: "Too few events to judge"}
 	if s.BudgetLeft != nil {
 		left.badge, left.Caption, left.Subject = budgetBadge(*s.BudgetLeft), "Lowest of all objectives", s.subject
@@ -95,6 +96,7 @@ func (p page) KeyNumbers() []keyNumber {
 		}
 		left.Text = formatPercent(max(0, *s.BudgetLeft))
 	}
+
 	return []keyNumber{availability, p.latencyNumber(), left}
 }
 
@@ -162,6 +164,7 @@ func (p page) downtimeText() string {
 	if others < 0 {
 		return p.qualify("No downtime")
 	}
+
 	text := worst.Region + " was down for " + formatSeconds(float64(worst.DownSeconds))
 	if others > 0 {
 		text += fmt.Sprintf(", and %d more %s", others, plural(others, "region had downtime", "regions had downtime"))

@@ -27,6 +27,7 @@ func (p page) Matrix() [][]matrixCell {
 			results[o.Pair] = append(results[o.Pair], o)
 		}
 	}
+
 	var rows [][]matrixCell
 	for deliveries := range slices.Chunk(p.Deliveries, max(1, len(p.Regions))) {
 		var row []matrixCell
@@ -39,6 +40,7 @@ func (p page) Matrix() [][]matrixCell {
 		}
 		rows = append(rows, row)
 	}
+
 	return rows
 }
 
@@ -48,6 +50,7 @@ func deliveryCell(d Delivery, results []Result) matrixCell {
 	if d.Events == 0 {
 		return cell
 	}
+
 	cell.Value, cell.Text = formatPercentile(d.P99WithWaitsMS), "no objective"
 	cell.p99MS = plotted(d.Span, d.P99WithWaitsMS)
 	for _, o := range results {
@@ -57,12 +60,14 @@ func deliveryCell(d Delivery, results []Result) matrixCell {
 		}
 		cell.Text = "too few events"
 	}
+
 	if isSetByWaits(d.P99MS, d.P99WithWaitsMS) {
 		cell.WithoutWaits = formatMS(*d.P99MS) + " without waits"
 		if cell.Tone != "bad" {
 			cell.Tone, cell.Sign = "warn", "▲"
 		}
 	}
+
 	return cell
 }
 

@@ -60,6 +60,7 @@ func rowsOf(results []Result) []objectiveRow {
 			met = append(met, o)
 		}
 	}
+
 	for _, similar := range [][]Result{missed, met, tooFew, empty} {
 		switch n := len(similar); {
 		case n == 0:
@@ -73,6 +74,7 @@ func rowsOf(results []Result) []objectiveRow {
 			rows = append(rows, rowOf(fmt.Sprintf("%d other %s", n, similar[0].kind()), similar...))
 		}
 	}
+
 	return rows
 }
 
@@ -109,18 +111,21 @@ func rowOf(where string, results ...Result) objectiveRow {
 			}
 		}
 	}
+
 	if most > 0 {
 		row.Within = formatMS(most)
 		if least != most {
 			row.Within = strings.TrimSuffix(formatMS(least), "\u00a0ms") + "–" + row.Within
 		}
 	}
+
 	if rate, ok := burn[1]; ok {
 		row.LastHour = formatBurnRate(rate)
 	}
 	if rate, ok := burn[6]; ok {
 		row.Last6h = formatBurnRate(rate)
 	}
+
 	first := results[0]
 	if events > 0 {
 		row.Actual = formatAvailability(1 - float64(bad)/float64(events))
@@ -129,6 +134,7 @@ func rowOf(where string, results ...Result) objectiveRow {
 			row.Bad = formatSeconds(float64(bad)) + " down"
 		}
 	}
+
 	switch {
 	case first.TooFew:
 		row.Budget = badge{Tone: "none", Text: "too few events"}
@@ -137,5 +143,6 @@ func rowOf(where string, results ...Result) objectiveRow {
 	default:
 		row.Budget = budgetBadge(first.BudgetLeft)
 	}
+
 	return row
 }

@@ -33,6 +33,7 @@ func (p page) TimelineChart() timelineChart {
 			slowest[i] = max(slowest[i], plotted(s, s.P99WithWaitsMS))
 		}
 	}
+
 	c := timelineChart{Latency: plotOf(nil, slowest, 0), Step: formatSeconds(axis.step.Seconds()), Ticks: axis.ticks()}
 	c.Latency.Height, c.Latency.Label = 110, "p99 latency of the slowest pair of regions over time"
 	for _, cause := range p.TopCauses().Shown {
@@ -43,6 +44,7 @@ func (p page) TimelineChart() timelineChart {
 		}
 	}
 	slices.Reverse(c.Pins) // where they overlap, the largest cause is on top
+
 	c.Bars, c.MostBad = p.badEventBars(axis)
 	c.Lanes = p.lanes(axis)
 	return c
@@ -59,9 +61,11 @@ func (p page) lanes(axis timeAxis) (lanes []lane) {
 			}
 		}
 	}
+
 	for _, region := range separate {
 		lanes = append(lanes, lane{region, p.incidentMarks(axis, region)})
 	}
+
 	others := slices.DeleteFunc(slices.Clone(p.Regions), func(r string) bool { return slices.Contains(separate, r) })
 	switch {
 	case len(others) == 0:
@@ -79,11 +83,13 @@ func (p page) badEventBars(axis timeAxis) (bars []box, most uint64) {
 	for _, i := range p.Timeline {
 		most = max(most, i.Late+i.Failed)
 	}
+
 	width := 100 / percent(axis.steps)
 	for _, i := range p.Timeline {
 		bar := box{X: axis.x(i.Start) + width/10, Y: 100, Width: width * .8}
 		bar.Title = fmt.Sprintf("%s: %s of %s messages late, %s requests failed",
 			p.at(i.Start), formatNumber(i.Late), formatNumber(i.Messages), formatNumber(i.Failed))
+
 		stack := func(class string, n uint64) {
 			if n > 0 {
 				bar.Class, bar.Height = class, max(100*percent(n)/percent(most), 3)
@@ -94,6 +100,7 @@ func (p page) badEventBars(axis timeAxis) (bars []box, most uint64) {
 		stack("late", i.Late)
 		stack("failed", i.Failed)
 	}
+
 	return bars, most
 }
 
@@ -106,6 +113,7 @@ func (p page) incidentMarks(axis timeAxis, regions ...string) []box {
 		b.Title = fmt.Sprintf("%s: %s (%s)", p.at(i.Start), i.Text, formatDuration(i))
 		return b
 	}
+
 	var all, marks []box
 	for _, i := range p.Incidents {
 		if slices.Contains(regions, i.Region) {
@@ -115,16 +123,19 @@ func (p page) incidentMarks(axis timeAxis, regions ...string) []box {
 	slices.SortStableFunc(all, func(a, b box) int {
 		return cmp.Or(cmp.Compare(a.X, b.X), cmp.Compare(b.Width, a.Width))
 	})
+
 	covered := percent(-1)
 	for _, b := range all {
 		if b.X+b.Width > covered+.3 {
 			marks, covered = append(marks, b), b.X+b.Width
 		}
 	}
+
 	for _, c := range p.Causes {
 		if c.Incident != nil && slices.Contains(regions, c.Incident.Region) {
 			marks = append(marks, mark(*c.Incident, "major", 100))
 		}
 	}
+
 	return marks
 }

@@ -60,6 +60,7 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 		p[pair] = &pathCount{successes: newTotal()}
 	}
 	path := p[pair]
+
 	if c.What != slo.Probe && c.What != slo.ProbeStandby {
 		path.skipped += c.Bad
 		if !c.Minute.Before(path.lastSkippedAt) {
@@ -67,6 +68,7 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 		}
 		return nil
 	}
+
 	for len(path.minutes) <= minute {
 		path.minutes = append(path.minutes, probeMinute{})
 	}
@@ -76,6 +78,7 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 		m.standby += small(c.Bad)
 		return nil
 	}
+
 	if c.Bad > 0 && m.failed == 0 {
 		m.firstFailure = 59
 	}
@@ -85,6 +88,7 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 			m.firstFailure = min(m.firstFailure, small(burst.First))
 		}
 	}
+
 	if !c.Times.IsEmpty() {
 		path.lastSuccessAt = later(path.lastSuccessAt, c.Minute)
 	}
@@ -154,6 +158,7 @@ func (b *Builder) reportProbes(regions []string) []Probes {
 	if len(regions) < 2 {
 		return all
 	}
+
 	for _, region := range regions {
 		r, why := Probes{Region: region, From: []ProbePath{}}, ""
 		for _, from := range regions {
@@ -161,11 +166,13 @@ func (b *Builder) reportProbes(regions []string) []Probes {
 				r.From, why = append(r.From, path.report(from)), cmp.Or(why, path.skipReason)
 			}
 		}
+
 		for _, m := range b.probeMinutes(region) {
 			r.Probes += uint64(m.probes)
 			r.Failed += uint64(m.failed)
 			r.Standby += uint64(m.standby)
 		}
+
 		_, isRemoved := b.removedAt(region)
 		switch {
 		case r.Probes > 0:
@@ -179,6 +186,7 @@ func (b *Builder) reportProbes(regions []string) []Probes {
 		}
 		all = append(all, r)
 	}
+
 	return all
 }
 

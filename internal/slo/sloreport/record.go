@@ -23,11 +23,13 @@ func (b *Builder) AddPart(p *latencypb.RecordPart) error {
 			b.traffic.add(p.GetRegion(), m.GetTraffic())
 		}
 	}
+
 	if h := p.GetMeasured().GetHeartbeat(); h != nil {
 		b.AddHeartbeat(p.GetRegion(), time.UnixMilli(h.GetSince()))
 	}
 	for _, i := range p.GetMeasured().GetIncidents() {
 		b.AddIncident(slo.UnpackIncident(i))
 	}
+
 	return nil
 }

@@ -42,6 +42,7 @@ func (b *Builder) relays(regions []string) []Relays {
 	if len(regions) < 2 {
 		return all
 	}
+
 	for _, region := range regions {
 		sum, homes := newTotal(), []Relayed{}
 		for _, home := range regions {
@@ -51,6 +52,7 @@ func (b *Builder) relays(regions []string) []Relays {
 			}
 		}
 		slices.SortStableFunc(homes, func(x, y Relayed) int { return cmp.Compare(y.Count, x.Count) })
+
 		r := Relays{Relayed: relayedOf(region, sum), Messages: sum.events(), Homes: homes}
 		if local := b.totals[key{slo.LocalSend, Pair{region, region}}]; local != nil {
 			r.Messages += local.events()
@@ -60,6 +62,7 @@ func (b *Builder) relays(regions []string) []Relays {
 		}
 		all = append(all, r)
 	}
+
 	return all
 }
 

@@ -53,6 +53,7 @@ func (b *Builder) addLosses(c slo.Aggregate, others []slo.Aggregate) {
 		}
 		return
 	}
+
 	type verdict struct {
 		objective string
 		slow      uint64
@@ -74,6 +75,7 @@ func (b *Builder) addLosses(c slo.Aggregate, others []slo.Aggregate) {
 		verdicts = append(verdicts, verdict{slow: events(c)})
 	}
 	slices.SortStableFunc(verdicts, func(x, y verdict) int { return cmp.Compare(y.slow, x.slow) })
+
 	step := b.interval(c.Minute)
 	if c.What == slo.Delivery {
 		step.Messages += events(c)
@@ -88,6 +90,7 @@ func (b *Builder) addLosses(c slo.Aggregate, others []slo.Aggregate) {
 			step.Failed += c.Bad
 		}
 	}
+
 	if len(b.losses) > maxLosses {
 		b.mergeSmallLosses()
 	}
@@ -98,12 +101,14 @@ func (b *Builder) addSlow(a account, n uint64, c slo.Aggregate, others []slo.Agg
 	if n == 0 {
 		return
 	}
+
 	bursts := slices.DeleteFunc(slices.Clone(c.Bursts), func(x slo.Burst) bool { return x.Longest == 0 })
 	slices.SortStableFunc(bursts, func(x, y slo.Burst) int { return cmp.Compare(y.Longest, x.Longest) })
 	n = b.addBursts(a, n, c.Minute, bursts)
 	if n == 0 {
 		return
 	}
+
 	if c.What == slo.Delivery {
 		a.stage = b.slowestPart(c, others)
 	}
@@ -152,6 +157,7 @@ func (b *Builder) slowestPart(c slo.Aggregate, others []slo.Aggregate) string {
 		if !slices.Contains(parts, o.What) || b.minuteKeyOf(o) != b.minuteKeyOf(c) {
 			continue
 		}
+
 		took := longest(o)
 		if o.What == slo.Link {
 			took -= way
@@ -160,6 +166,7 @@ func (b *Builder) slowestPart(c slo.Aggregate, others []slo.Aggregate) string {
 			slowest, most = o.What, took
 		}
 	}
+
 	return slowest
 }
 

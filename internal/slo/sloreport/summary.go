@@ -50,10 +50,12 @@ func (b *Builder) interval(at time.Time) *Interval {
 func (b *Builder) explain(r *Report) {
 	b.interval(b.cfg.To.Add(-1))
 	r.Timeline = append([]Interval{}, b.timeline...)
+
 	s := &r.Summary
 	for _, step := range r.Timeline {
 		s.Messages, s.Late = s.Messages+step.Messages, s.Late+step.Late
 	}
+
 	all := newTotal()
 	for _, d := range r.Deliveries {
 		if t := b.totals[key{slo.Delivery, d.Pair}]; t != nil {
@@ -61,8 +63,10 @@ func (b *Builder) explain(r *Report) {
 		}
 	}
 	s.P99MS = all.quantile(.99)
+
 	b.addExperience(r)
 	r.Causes = b.causes(r)
+
 	var seconds, down uint64
 	for _, o := range r.Objectives {
 		if o.Measure == config.Availability {
@@ -77,6 +81,7 @@ func (b *Builder) explain(r *Report) {
 		share := round(1-float64(down)/float64(seconds), 1e6)
 		s.Availability = &share
 	}
+
 	s.Text = r.lead()
 	// Among many pairs, the one that misses its objective may have a small share of all spent budget.
 	if i := indexOfWorst(r.Causes); i >= 0 && len(r.Regions) > maxFewRegions {
@@ -94,6 +99,7 @@ func (r *Report) lead() string {
 	if len(r.Causes) == 0 {
 		return plain
 	}
+
 	c := r.Causes[0]
 	if left := r.Summary.BudgetLeft; left == nil || *left >= 0 {
 		if e := c.Effects[0]; e.What == LongWaits && c.Incident != nil {

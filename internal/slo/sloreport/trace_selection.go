@@ -70,6 +70,7 @@ func (b *Builder) addTraces(r *Report) {
 		}
 		return ids
 	}
+
 	for i, m := range r.Worst {
 		if s := b.slowMinuteAt(m.Start, m.Pair); s != nil {
 			r.Worst[i].Traces = refer(s.exemplars)
@@ -78,6 +79,7 @@ func (b *Builder) addTraces(r *Report) {
 	for i, exemplars := range b.exemplarsOf(r.Causes) {
 		r.Causes[i].Traces = refer(exemplars)
 	}
+
 	slices.SortFunc(selected, compareExemplars)
 	r.Traces = tracesOf(slices.Compact(selected))
 }
@@ -91,6 +93,7 @@ func (b *Builder) exemplarsOf(causes []Cause) [][]*logpb.Exemplar {
 			return slices.Contains(c.Pairs, at.Pair) &&
 				slices.ContainsFunc(c.Effects, func(e Effect) bool { return e.What == LateMessages })
 		}
+
 		distance, _ := b.cfg.Objectives.Distance(at.From, at.To)
 		for _, x := range minute.exemplars {
 			t := traceOf(x)
@@ -106,6 +109,7 @@ func (b *Builder) exemplarsOf(causes []Cause) [][]*logpb.Exemplar {
 			}
 		}
 	}
+
 	return all
 }
 

@@ -104,6 +104,7 @@ func traceOf(x *logpb.Exemplar) Trace {
 		AcceptedBy: times.GetAcceptedBy(),
 		Stages:     []Stage{},
 	}
+
 	at := uint64(0) // the end of the stages that follow each other
 	add := func(s Stage, end uint64) {
 		s.StartMS, s.DurationMS = ms(min(at, end)), ms(end-min(at, end)) // clocks that differ can put end before at
@@ -115,6 +116,7 @@ func traceOf(x *logpb.Exemplar) Trace {
 			at += duration
 		}
 	}
+
 	receiver, last := "", slo.Delivery
 	if times.GetWrite() > 0 || (t.From == t.To && times.GetCommit() > 0) { // otherwise an earlier leader has written it
 		receiver, last = x.GetLeader(), slo.HandOver
@@ -122,6 +124,7 @@ func traceOf(x *logpb.Exemplar) Trace {
 	addNext(Stage{What: slo.Commit, Node: times.GetLeader()}, times.GetCommit())
 	addNext(Stage{What: slo.Link, Node: receiver, Source: times.GetSource(), Via: times.GetVia()}, times.GetLink())
 	addNext(Stage{What: slo.Write, Node: receiver}, times.GetWrite())
+
 	nodes := x.GetNodes()
 	for i := range nodes {
 		n := nodes[len(nodes)-1-i]
@@ -130,5 +133,6 @@ func traceOf(x *logpb.Exemplar) Trace {
 	for _, node := range x.GetWaitingNodes() {
 		add(Stage{What: last, Node: node, Unfinished: true}, x.GetTotal())
 	}
+
 	return t
 }

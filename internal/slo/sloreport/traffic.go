@@ -78,14 +78,17 @@ func (t trafficSums) report(prices config.Prices) ([]Traffic, *Cost) {
 			MonthlyBytes: count(float64(sum.bytes) * month.Seconds() / seconds),
 			Partial:      !sum.bySender || !sum.byReceiver,
 		}
+
 		if perGB, ok := prices.PerGB(pair.From, pair.To); ok {
 			monthly := roundCents(float64(traffic.MonthlyBytes) / bytesPerGB * perGB)
 			traffic.PricePerGB, traffic.MonthlyCost = &perGB, &monthly
 			cost.Monthly, hasPrice = roundCents(cost.Monthly+monthly), true
 		}
+
 		cost.Partial = cost.Partial || traffic.Partial || traffic.PricePerGB == nil
 		all = append(all, traffic)
 	}
+
 	if !hasPrice {
 		return all, nil
 	}

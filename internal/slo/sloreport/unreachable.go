@@ -33,6 +33,7 @@ func (b *Builder) addUnreachable(records []slo.Incident) []slo.Incident {
 				gaps = withoutOutage(gaps, i)
 			}
 		}
+
 		for _, g := range gaps {
 			shortest := max(minUnreachable, 2*g.every) // a single failure is no evidence of downtime
 			// Probes and heartbeats do not see an outage begin and end at the same time. And probes of a node that has
@@ -47,6 +48,7 @@ func (b *Builder) addUnreachable(records []slo.Incident) []slo.Incident {
 			}
 		}
 	}
+
 	return records
 }
 
@@ -66,22 +68,26 @@ func (b *Builder) probeGaps(region string) (gaps []probeGap) {
 		if m.failed == 0 {
 			continue
 		}
+
 		// A minute has fewer probes if probing began, ended or paused in it.
 		usual := max(m.probes, minutes[max(n-1, 0)].probes, minutes[min(n+1, len(minutes)-1)].probes)
 		every := time.Minute / time.Duration(usual)
 		length := time.Duration(m.failed) * every
 		offset := min(time.Duration(m.firstFailure)*time.Second, time.Minute-length)
 		g := probeGap{start: b.startOf(n).Add(offset), end: b.startOf(n).Add(offset + length), every: every}
+
 		isLatest := n == len(minutes)-1 && offset+length >= time.Duration(m.probes)*every
 		if isLatest && b.cfg.Now.Sub(g.end) < probesWrittenWithin {
 			g.end = forever
 		}
+
 		if last := len(gaps) - 1; last >= 0 && g.start.Sub(gaps[last].end) < every {
 			gaps[last].end = g.end
 		} else {
 			gaps = append(gaps, g)
 		}
 	}
+
 	return gaps
 }
 

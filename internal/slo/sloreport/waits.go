@@ -61,6 +61,7 @@ func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 	if (!isReported && c.What != slo.Wait) || c.Times.IsEmpty() {
 		return nil
 	}
+
 	r := w.regions[c.To]
 	if r == nil {
 		if w.regions == nil {
@@ -69,15 +70,18 @@ func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 		r = &regionWaits{reported: newTotal(), nodes: make(map[string]NodeWaits), spans: make(map[waitSpan]*total)}
 		w.regions[c.To] = r
 	}
+
 	span := w.in(c.To, interval, isReported)
 	r.spans[waitSpan{interval, isReported}] = span
 	if err := span.add(c); err != nil {
 		return err
 	}
+
 	if !isReported {
 		r.counted += events(c)
 		return nil
 	}
+
 	if node != "" {
 		longest, err := c.Times.GetMaxValue()
 		if err != nil {
@@ -90,6 +94,7 @@ func (w *waitCounts) add(c slo.Aggregate, interval int) error {
 		}
 		r.nodes[node] = n
 	}
+
 	return r.reported.add(c)
 }
 
@@ -124,6 +129,7 @@ func (w *Waits) describe() string {
 		messages = "1 message waited"
 	}
 	text := fmt.Sprintf("In %s, %s %s to be acknowledged", w.Region, messages, formatWait(*w.LongestMS))
+
 	if len(w.Nodes) > 0 && w.Nodes[0].Reported > w.Reported/2 {
 		text += ","
 		if w.Nodes[0].Reported < w.Reported {
@@ -131,6 +137,7 @@ func (w *Waits) describe() string {
 		}
 		text += " from clients of node " + w.Nodes[0].Node
 	}
+
 	if w.Counted == 0 {
 		return text + ". No other user confirmed this."
 	}

@@ -42,6 +42,7 @@ func (t Trace) Waterfall(out io.Writer) error {
 	if t.AcceptedBy != "" {
 		fmt.Fprintf(w, " by %s", t.AcceptedBy)
 	}
+
 	fmt.Fprint(w, "\n\nSTAGE\tNODE\tSTART\tDURATION\tTIMELINE\n")
 	end := max(t.TotalMS, 0.1)
 	for _, s := range t.Stages {
@@ -51,6 +52,7 @@ func (t Trace) Waterfall(out io.Writer) error {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", s.Name(), cmp.Or(s.Where(), "unknown"),
 			terminalMS(s.StartMS, false), terminalMS(s.DurationMS, s.Unfinished), s.terminalBar(end))
 	}
+
 	return w.Flush()
 }
 

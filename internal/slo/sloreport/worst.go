@@ -108,6 +108,7 @@ func (b *Builder) worst() []Minute {
 			Start: b.startOf(at.minute), Pair: at.Pair,
 			Events: b.minutes[at.Pair][at.minute], Bad: s.bad, P99MS: s.steps[slo.Delivery].quantile(.99),
 		}
+
 		most := 0.0                               // the largest excess over the usual time
 		if 2*s.steps[slo.Delivery].lost > s.bad { // most of the late messages have no parts
 			most = math.Inf(1)
@@ -122,7 +123,9 @@ func (b *Builder) worst() []Minute {
 				most, m.Slowest, m.SlowestMS = *longest-*half, what, *longest
 			}
 		}
+
 		worst = append(worst, m)
 	}
+
 	return worst
 }

@@ -82,11 +82,13 @@ func (w *writer) route(p pagePolicy) route {
 	if !p.isGlobal {
 		r.GroupBy = append(r.GroupBy, "region")
 	}
+
 	// Alertmanager doesn't record that a muted alert has ended. If the alert had paged before it was muted, its next
 	// occurrence counts as the same one, and waits for this interval.
 	if len(p.causes) > 0 {
 		r.Repeat = "30m"
 	}
+
 	return r
 }
 
@@ -102,6 +104,7 @@ func (w *writer) inhibitRules(p pagePolicy) []inhibitRule {
 			causes[s] = append(causes[s], c.alert)
 		}
 	}
+
 	var all []inhibitRule
 	for _, s := range scopes {
 		r := inhibitRule{
@@ -116,6 +119,7 @@ func (w *writer) inhibitRules(p pagePolicy) []inhibitRule {
 		}
 		all = append(all, r)
 	}
+
 	return all
 }
 

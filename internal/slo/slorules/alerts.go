@@ -47,6 +47,7 @@ func (w *writer) alerts() []rule {
 			if len(queries) == 0 {
 				continue
 			}
+
 			all = append(all, alert(a.name, a.severity, strings.Join(queries, "\nor\n"), "",
 				"{{ $labels.slo }}{{ with $labels.from }} from {{ . }}{{ end }} in {{ $labels.region }}: "+
 					`the error budget is burning at {{ $value | printf "%.1f" }}× the sustainable rate`,
@@ -54,6 +55,7 @@ func (w *writer) alerts() []rule {
 					". Run parley slo report to see the slowest step and the worst minutes."))
 		}
 	}
+
 	return all
 }
 

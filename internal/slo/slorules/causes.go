@@ -169,6 +169,7 @@ func (w *writer) knownCauses() []rule {
 				Labels: map[string]string{"cause": p.alert},
 			})
 		}
+
 		if len(p.causes) > 0 {
 			r := alert(knownCause, "none", w.knownCauseQuery(p), "",
 				"{{ $labels.cause }}{{ with $labels.region }} in {{ . }}{{ end }} explains "+p.alert,
@@ -178,6 +179,7 @@ func (w *writer) knownCauses() []rule {
 			alerts = append(alerts, r)
 		}
 	}
+
 	return append(records, alerts...)
 }
 
@@ -198,6 +200,7 @@ func (w *writer) knownCauseQuery(p pagePolicy) string {
 		if len(names) == 0 {
 			continue
 		}
+
 		series := fmt.Sprintf("%s{cause=~%q}", causeSeries, strings.Join(names, "|"))
 		recent := fmt.Sprintf("%s[%s]", series, w.time(p.fall+recovery))
 		query := fmt.Sprintf("(%s\n  or max_over_time(%s) == 1)", series, recent)
@@ -206,6 +209,7 @@ func (w *writer) knownCauseQuery(p pagePolicy) string {
 		}
 		queries = append(queries, query)
 	}
+
 	return fmt.Sprintf("(%s)\nunless on () (%[2]s and %[2]s offset %[3]s)",
 		strings.Join(queries, "\nor\n"), causeSeries+`{cause="ParleyAllRegionsGone"}`, w.time(onset))
 }

@@ -30,6 +30,7 @@ func sections() []section {
 		"Fraction of the error budget that remains. With several regions, the lowest is shown.",
 		line{"{{slo}}", "min by (slo) (parley:slo_budget_left)"})
 	budget.gauge = true
+
 	return []section{
 		{"Objectives", []chart{
 			budget,

@@ -18,6 +18,7 @@ func Dashboard(out io.Writer) error {
 		p["id"], p["gridPos"] = len(panels)+1, object{"x": x, "y": y, "w": w, "h": h}
 		panels = append(panels, p)
 	}
+
 	for _, s := range sections() {
 		add(object{"type": "row", "title": s.title, "collapsed": false, "panels": []object{}}, 0, y, perRow*wide, 1)
 		y++
@@ -26,6 +27,7 @@ func Dashboard(out io.Writer) error {
 		}
 		y += (len(s.charts) + perRow - 1) / perRow * high
 	}
+
 	e := json.NewEncoder(out)
 	e.SetIndent("", "  ")
 	e.SetEscapeHTML(false)
@@ -73,6 +75,7 @@ func (c chart) panel(source object) object {
 			"instant":      c.gauge,
 		}
 	}
+
 	kind := "timeseries"
 	options := object{
 		"legend":  object{"displayMode": "list", "placement": "bottom"},
@@ -83,6 +86,7 @@ func (c chart) panel(source object) object {
 		"min":    0,
 		"custom": object{"lineWidth": 2, "fillOpacity": 0, "showPoints": "auto", "spanNulls": false},
 	}
+
 	if c.gauge {
 		kind = "bargauge"
 		options = object{
@@ -99,6 +103,7 @@ func (c chart) panel(source object) object {
 			}},
 		}
 	}
+
 	return object{
 		"type": kind, "title": c.title, "description": c.help, "datasource": source, "targets": targets,
 		"fieldConfig": object{"defaults": defaults, "overrides": []object{}}, "options": options,

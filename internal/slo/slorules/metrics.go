@@ -39,6 +39,7 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 		down := fmt.Sprintf("1 - avg_over_time(%s[%s])", upSeries, w.time(baseWindow))
 		return upSeries + " * 0 + 1", fmt.Sprintf("(%s > %s\nor\n%[2]s) and %[3]s", failedProbesSeries, down, upSeries)
 	}
+
 	if what, ok := requests[o.Measure]; ok {
 		what = fmt.Sprintf("what=%q", what)
 		failed := w.rate("region", failedRequests, what)
@@ -48,6 +49,7 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 		}
 		return events, events + " - " + w.rate("region", requestSeconds+"_bucket", what, le(o.Within.Of(0)))
 	}
+
 	which := " unless on (from, region) " + homeSeries
 	if o.Measure == config.InRegion {
 		which = " and on (from, region) " + homeSeries
@@ -56,6 +58,7 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 	if !o.Within.OneWay {
 		return events, "(" + w.slowRate(o.Within.Of(0)) + ")" + which
 	}
+
 	var pairs []string
 	for _, from := range w.Objectives.Regions() {
 		for _, to := range w.Objectives.Regions() {
@@ -67,6 +70,7 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 	if way := w.Objectives.DefaultOneWay; way > 0 { // last, because "or" keeps the first result for each pair
 		pairs = append(pairs, w.slowRateByNode(o.Within.Of(way))+which)
 	}
+
 	return events, strings.Join(pairs, "\nor ")
 }
 

@@ -49,12 +49,14 @@ or
 max by (region, node) (
   (last_over_time(parley_ready[%[1]s]) or last_over_time(parley_build_info[%[1]s])) and on (job, instance) up == 0)`,
 		w.time(24*time.Hour))
+
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
 	// times. A voter without this metric can read only entries up to version 2.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)
 and on (region, node, shard) parley_shard_votes == 1
 or
 (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2`, w.time(2*time.Minute))
+
 	// If all voters of a shard are down, only the other nodes report it: as no replicas with log.replicas, and
 	// otherwise as silence.
 	const silent = "min by (region, shard) (parley_feed_silent_seconds) > 5"
@@ -62,9 +64,11 @@ or
 	const noLeader = "sum by (region, shard) (parley_shard_leader) < 1\nor\n" + replicas + " == 0\nor\n" +
 		silent + " unless on (region, shard) parley_shard_leader"
 	const underReplicated = replicas + " < on (region) group_left max by (region) (parley_placement_replicas)"
+
 	// A region without a ready node has alerts of its own.
 	unreachable := fmt.Sprintf("%s > 0.3 unless min_over_time(%s[%s]) == 0",
 		failedProbesSeries, upSeries, w.time(baseWindow))
+
 	return []nodeAlert{
 		{
 			name:        "ParleyNodeNotReady",
@@ -217,10 +221,12 @@ func (w *writer) disks() []nodeAlert {
 	}
 	filling := full(6*time.Hour) + "\nand " + full(30*time.Minute) +
 		"\nunless on (region, node) parley_shard_votes == 0"
+
 	slow := func(by, histogram string) string {
 		return fmt.Sprintf("histogram_quantile(0.99, sum by (%s, le) (rate(%s_bucket[%s]))) > 0.1",
 			by, histogram, w.time(baseWindow))
 	}
+
 	// The leader of a shard exports its backlogs. An alert must outlast a change of the leader, and the time without
 	// one.
 	ofLeader := func(by, metric string) string {
@@ -230,9 +236,11 @@ func (w *writer) disks() []nodeAlert {
 		const format = "sum by (region) (rate(parley_send_hook_requests_total%s[%s]))"
 		return fmt.Sprintf(format, selector, w.time(baseWindow))
 	}
+
 	behind := fmt.Sprint(" > ", 600/max(1, w.Shorten))
 	late := "time() - max by (region) (parley_backup_timestamp_seconds) > 2 * max by (region) " +
 		"(parley_backup_interval_seconds)"
+
 	return []nodeAlert{
 		{
 			name:        "ParleyDiskLow",
@@ -398,9 +406,11 @@ func (w *writer) machines() []nodeAlert {
 		return fmt.Sprintf("%[1]s - time() < %[3]d\nunless %[1]s - time() > %[4]g * (%[1]s - %[2]s)",
 			end, start, int(within.Seconds()), share)
 	}
+
 	// Unlike increase, this doesn't extrapolate. It also has a value while the node is down.
 	crashes := fmt.Sprintf("last_over_time(%[1]s) - min_over_time(%[1]s)",
 		"parley_crashes_total["+w.time(30*time.Minute)+"]")
+
 	return []nodeAlert{
 		{
 			name:        "ParleyMemoryLow",
@@ -466,6 +476,7 @@ func (w *writer) jobs() []nodeAlert {
 )
 unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
 unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}`, w.time(baseWindow))
+
 	return []nodeAlert{{
 		name:     "ParleyJobFailing",
 		severity: ticket,

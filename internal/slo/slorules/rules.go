@@ -113,6 +113,7 @@ func (w *writer) counts() []rule {
 	}
 	all = append(all, rule{Record: upSeries, Expr: w.regionUp()})
 	all = append(all, rule{Record: failedProbesSeries, Expr: w.failedProbes()})
+
 	for _, o := range w.Objectives.List {
 		labels := map[string]string{"slo": o.Name}
 		maps.Copy(labels, o.Labels)
@@ -120,6 +121,7 @@ func (w *writer) counts() []rule {
 		if bad == "" {
 			continue // the objective needs distances, and there are none
 		}
+
 		all = append(all,
 			rule{Record: "parley:slo_events:rate5m", Expr: events, Labels: labels},
 			rule{Record: "parley:slo_bad:rate5m", Expr: bad, Labels: labels},
@@ -130,6 +132,7 @@ func (w *writer) counts() []rule {
 			},
 		)
 	}
+
 	return all
 }
 
