@@ -70,6 +70,7 @@ func (c *call) askAboutPending(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+
 	members, err := c.d.Members(ctx, c.conv)
 	users, lines := waiting(welcome.User, members)
 	switch {
@@ -82,6 +83,7 @@ func (c *call) askAboutPending(ctx context.Context) (Result, error) {
 	case users == nil:
 		return Result{Title: "Nobody is waiting to be admitted."}, nil
 	}
+
 	return Result{
 		Title: "Admit these members?",
 		Lines: slices.Concat(

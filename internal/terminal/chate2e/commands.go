@@ -72,6 +72,7 @@ func (s *Session) Run(ctx context.Context, conv event.Conv, words ...string) (Re
 	if len(words) == 0 {
 		words = []string{"status"}
 	}
+
 	all := Commands()
 	i := slices.IndexFunc(all, func(c Command) bool { return c.Name == words[0] })
 	switch {
@@ -87,6 +88,7 @@ func (s *Session) Run(ctx context.Context, conv event.Conv, words ...string) (Re
 	case all[i].needsConv && !conv.IsEncrypted():
 		return Result{}, userError("This command only works in an encrypted conversation.")
 	}
+
 	d, err := s.device(ctx)
 	if err != nil {
 		return Result{}, err
@@ -95,6 +97,7 @@ func (s *Session) Run(ctx context.Context, conv event.Conv, words ...string) (Re
 	if err != nil {
 		return Result{}, s.explain(err)
 	}
+
 	r.Title = escape.Line(r.Title)
 	for i, line := range r.Lines {
 		r.Lines[i] = escape.Line(line)

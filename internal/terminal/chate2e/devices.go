@@ -23,6 +23,7 @@ func (c *call) status(ctx context.Context) (Result, error) {
 	if status.KeyChanged {
 		return c.askAboutReset(ctx)
 	}
+
 	r := Result{Title: "End-to-end encryption (beta)"}
 	switch status.State {
 	case e2e.NotSetUp:
@@ -53,6 +54,7 @@ func (c *call) status(ctx context.Context) (Result, error) {
 			c.use("start over if you have neither", "reset"),
 		}
 	}
+
 	r.Lines = append(r.Lines, "", betaNotice)
 	return r, err
 }
@@ -143,6 +145,7 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 	if err != nil || status.State == e2e.NotSetUp {
 		return Result{Title: c.deviceWarning(status)}, err
 	}
+
 	devices, err := c.d.Devices(ctx)
 	states := map[e2e.State]string{e2e.Ready: "approved", e2e.Waiting: "waiting for approval", e2e.Revoked: "removed"}
 	r := Result{Title: "Your devices"}
@@ -150,6 +153,7 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 		if x.SignedOut {
 			continue
 		}
+
 		parts := []string{handle(x), deviceName(x), cmp.Or(states[x.State], "not approved")}
 		if !x.Added.IsZero() {
 			parts = append(parts, "added "+x.Added.Format("January 2, 2006"))
@@ -162,6 +166,7 @@ func (c *call) devices(ctx context.Context) (Result, error) {
 		}
 		r.Lines = append(r.Lines, strings.Join(parts, " · "))
 	}
+
 	r.Lines = append(r.Lines, signedOutLines(devices)...)
 	r.Lines = append(r.Lines, "", c.use("remove one by the ID before its name", "revoke", "DEVICE"))
 	return r, err

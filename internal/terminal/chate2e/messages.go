@@ -74,6 +74,7 @@ func (s *Session) Open(ctx context.Context, e *event.Event, isSummary bool) Open
 	if !NeedsOpening(e) {
 		return Opened{Event: e}
 	}
+
 	var m *e2e.Message
 	err := s.persist(ctx, func(d *e2e.Device) (err error) {
 		if isSummary {
@@ -83,6 +84,7 @@ func (s *Session) Open(ctx context.Context, e *event.Event, isSummary bool) Open
 		}
 		return err
 	})
+
 	if failure, ok := errors.AsType[*e2e.Error](err); ok && failure.Message != nil {
 		return opened(failure.Message)
 	} else if err != nil {
@@ -98,6 +100,7 @@ func (s *Session) Receive(ctx context.Context, in *e2e.Inbox) (Opened, error) {
 	if err != nil {
 		return Opened{}, err
 	}
+
 	m, err := d.Receive(ctx, in)
 	failure, ok := errors.AsType[*e2e.Error](err)
 	switch {
@@ -140,6 +143,7 @@ func (s *Session) persist(ctx context.Context, f func(*e2e.Device) error) error 
 	if err != nil {
 		return err
 	}
+
 	for delay := retryDelay; ; delay = min(2*delay, 16*retryDelay) {
 		err := f(d)
 		refusal, isRefusal := errors.AsType[*wire.Error](err)
@@ -148,6 +152,7 @@ func (s *Session) persist(ctx context.Context, f func(*e2e.Device) error) error 
 		if !isTemporary {
 			return s.explain(err)
 		}
+
 		select {
 		case <-time.After(delay):
 		case <-s.client.Done():

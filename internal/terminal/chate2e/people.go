@@ -52,6 +52,7 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+
 	p, err := c.d.Person(ctx, user)
 	switch {
 	case err != nil:
@@ -65,12 +66,14 @@ func (c *call) verify(ctx context.Context) (Result, error) {
 	case slices.Equal(c.args[1:], []string{fingerprint(p.Key), confirmed}):
 		return c.accept(ctx, p)
 	}
+
 	r := Result{Title: "Safety number with " + user, Lines: []string{""}}
 	for groups := range slices.Chunk(strings.Fields(p.SafetyNumber), 4) {
 		r.Lines = append(r.Lines, strings.Join(groups, " "))
 	}
 	r.Lines = append(r.Lines, "",
 		"Compare it in person or on a call. If "+user+" sees the same number, you have each other's real keys.")
+
 	if p.KeyChanged {
 		r.Title, r.Confirm = "Accept the new key of "+user+"?", []string{"verify", user, fingerprint(p.Key), confirmed}
 		r.Lines = slices.Insert(r.Lines, 0,
@@ -103,6 +106,7 @@ func (c *call) verifyOwn(ctx context.Context, p e2e.Person) (Result, error) {
 	case !p.KeyChanged:
 		return Result{Title: "Your key's fingerprint", Lines: []string{"", p.Fingerprint}}, nil
 	}
+
 	return Result{
 		Title: "Did you reset your keys?",
 		Lines: []string{

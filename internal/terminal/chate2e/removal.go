@@ -57,6 +57,7 @@ func (c *call) takeOut(
 		}
 		plans = append(plans, plan)
 	}
+
 	effects := sideEffects(plans, users)
 	list := fingerprint(c.conv.String() + strings.Join(effects, "\n"))
 	mustAsk := shown != "" || (effects != nil && !c.cfg.IsScript)
@@ -68,11 +69,13 @@ func (c *call) takeOut(
 		question.Confirm, question.IsUnfinished = append(question.Confirm, list, confirmed), true
 		return question, nil
 	}
+
 	for _, plan := range plans {
 		if err := plan.Remove(ctx); err != nil {
 			return Result{}, err
 		}
 	}
+
 	if shown != "" {
 		return Result{Title: done}, nil
 	}
@@ -85,6 +88,7 @@ func sideEffects(plans []*e2e.Removal, users []string) []string {
 	for _, plan := range plans {
 		stays, goes = append(stays, plan.Stays...), append(goes, plan.Goes...)
 	}
+
 	section := func(members []e2e.Member, heading string) (lines []string) {
 		for _, x := range members {
 			if !slices.Contains(users, x.User) {
@@ -94,9 +98,11 @@ func sideEffects(plans []*e2e.Removal, users []string) []string {
 		if lines == nil {
 			return nil
 		}
+
 		slices.Sort(lines)
 		return append([]string{heading}, slices.Compact(lines)...)
 	}
+
 	return append(
 		section(stays, "These members are in the room through "+strings.Join(users, ", ")+
 			", and will still read new messages. Remove any whom you don't expect."),
@@ -108,6 +114,7 @@ func (c *call) revoke(ctx context.Context) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
+
 	// The handle is short enough to type. The confirmation has the whole fingerprint.
 	i := slices.IndexFunc(devices, func(x e2e.DeviceInfo) bool {
 		return c.args[0] == fingerprint(x.ID) || strings.EqualFold(c.args[0], handle(x))
@@ -115,11 +122,13 @@ func (c *call) revoke(ctx context.Context) (Result, error) {
 	if i < 0 {
 		return Result{}, userError("You have no device with that ID. " + c.use("list them", "devices"))
 	}
+
 	x := devices[i]
 	plan, err := c.d.PlanRevocation(ctx, x.ID)
 	if err != nil {
 		return Result{}, err
 	}
+
 	r := revokeQuestion(x, plan.Stays)
 	done := Result{Title: "Removed " + deviceName(x) + "."}
 	isUnseen := slices.Equal(c.args, []string{fingerprint(x.ID), confirmed}) // it confirms no list

@@ -99,6 +99,7 @@ func (s *Session) device(ctx context.Context) (*e2e.Device, error) {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+
 	switch {
 	case s.isClosed:
 		return nil, client.ErrClosed
@@ -107,10 +108,12 @@ func (s *Session) device(ctx context.Context) (*e2e.Device, error) {
 	case s.cfg.Dir == "":
 		return nil, userError("Encryption needs a home directory for your keys. Set HOME and try again.")
 	}
+
 	welcome, err := s.client.Connected(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	cfg := e2e.Config{Dir: userDir(s.cfg.Dir, welcome.User), Name: "parley chat"}
 	if host, err := os.Hostname(); err == nil {
 		cfg.Name = fmt.Sprintf("parley chat on %.28s", host)
@@ -118,6 +121,7 @@ func (s *Session) device(ctx context.Context) (*e2e.Device, error) {
 	if s.cfg.Changed != nil {
 		cfg.Changed = func() { s.cfg.Changed(s.news()) }
 	}
+
 	d, err := e2e.New(ctx, s.client, cfg)
 	if err != nil {
 		return nil, err
@@ -142,6 +146,7 @@ func (s *Session) explain(err error) error {
 	if !ok {
 		return err
 	}
+
 	var hint string
 	switch failure.Code {
 	case e2e.CodeNoDevice, e2e.CodeNotReady, e2e.CodeAlreadySetUp, e2e.CodeFormerRecoveryCode:
@@ -158,5 +163,6 @@ func (s *Session) explain(err error) error {
 	default:
 		return err
 	}
+
 	return fmt.Errorf("%w %s", err, hint)
 }

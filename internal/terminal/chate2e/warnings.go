@@ -18,6 +18,7 @@ const newsTimeout = 3 * time.Second
 func (s *Session) news() string {
 	ctx, cancel := context.WithTimeout(context.Background(), newsTimeout)
 	defer cancel()
+
 	d, err := s.device(ctx)
 	if err != nil {
 		return ""
@@ -26,6 +27,7 @@ func (s *Session) news() string {
 	if err != nil {
 		return ""
 	}
+
 	before := s.status
 	s.status = status
 	switch {
@@ -36,6 +38,7 @@ func (s *Session) news() string {
 	case status.State != e2e.Ready:
 		return ""
 	}
+
 	devices, _ := d.Devices(ctx) // the next change brings another try
 	var names []string
 	for _, x := range devices {
@@ -46,6 +49,7 @@ func (s *Session) news() string {
 	if names == nil {
 		return ""
 	}
+
 	return "Waiting for approval: " + strings.Join(names, ", ") + ". " +
 		s.use("approve a device of yours with the code that it shows", "approve", "CODE")
 }
@@ -55,6 +59,7 @@ func (s *Session) deviceWarning(status e2e.DeviceInfo) string {
 	if status.KeyChanged {
 		return "Did you reset your keys? If not, someone else is using your account. " + s.use("answer", "status")
 	}
+
 	switch status.State {
 	case e2e.NotSetUp:
 		return "You haven't set up encryption yet. " + s.use("do that", "setup")
@@ -95,6 +100,7 @@ func (s *Session) memberWarning(me string, members []e2e.Member) string {
 	}
 	pending, _ := waiting(me, members)
 	keyless := slices.Concat(in[e2e.MemberNoKeys], in[e2e.MemberNoGeneration])
+
 	switch {
 	case in[e2e.MemberKeyChanged] != nil:
 		return s.explain(&e2e.Error{Code: e2e.CodeKeyChanged, Users: in[e2e.MemberKeyChanged]}).Error()

@@ -28,15 +28,18 @@ func (l *Login) signInWithBrowser(ctx context.Context) (session, error) {
 	if l.cfg.Browse == nil {
 		return f.askForCode(ctx, link)
 	}
+
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
 		return f.askForCode(ctx, link)
 	}
 	defer listener.Close()
+
 	_, port, _ := net.SplitHostPort(listener.Addr().String()) // a TCP address has one
 	if l.cfg.Browse(link+"."+port) != nil {
 		return f.askForCode(ctx, link)
 	}
+
 	l.printf("Continue in your browser. If it didn't open, visit this link on this computer, or use --no-browser:\n"+
 		"\n  %s.%s\n\n", link, port)
 	return f.waitForCode(ctx, listener)
@@ -66,6 +69,7 @@ func (f flow) askForCode(ctx context.Context, link string) (session, error) {
 func (f flow) waitForCode(ctx context.Context, listener net.Listener) (session, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, browserTimeout, errors.New("timed out waiting for the browser"))
 	defer cancel()
+
 	sessions := make(chan session, 1)
 	routes := http.NewServeMux()
 	routes.HandleFunc("GET /{$}", func(w http.ResponseWriter, r *http.Request) {
@@ -75,18 +79,22 @@ func (f flow) waitForCode(ctx context.Context, listener net.Listener) (session, 
 			http.Error(w, fmt.Sprintf("Couldn't sign in to parley chat. %v", err), http.StatusBadRequest)
 			return
 		}
+
 		w.Header().Set("Content-Length", "0")
 		w.Header().Set("Location", f.page("done"))
 		w.WriteHeader(http.StatusSeeOther)
 		_ = http.NewResponseController(w).Flush() // before the server closes; the browser may be gone
+
 		select {
 		case sessions <- s:
 		default:
 		}
 	})
+
 	server := &http.Server{Handler: routes, ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = server.Serve(listener) }() // ends with Close
 	defer server.Close()
+
 	select {
 	case s := <-sessions:
 		return s, nil

@@ -25,6 +25,7 @@ func Browse(link string) error {
 	case os.Getenv("DISPLAY") == "" && os.Getenv("WAYLAND_DISPLAY") == "":
 		return errors.New("there is no display")
 	}
+
 	//nolint:gosec,noctx // the link is an http or https URL, and the browser outlives the sign-in
 	opener := exec.Command(command[0], append(command[1:], link)...)
 	if err := opener.Start(); err != nil {
@@ -41,8 +42,10 @@ func AskIn(terminal *os.File, out io.Writer) func(context.Context, string) (stri
 		if err != nil {
 			return "", err
 		}
+
 		_, _ = fmt.Fprint(out, prompt) // the terminal may be gone
 		defer fmt.Fprintln(out)
+
 		var line []byte
 		read := make(chan error, 1)
 		go func() { // after Ctrl-C, this ends with the process
@@ -50,6 +53,7 @@ func AskIn(terminal *os.File, out io.Writer) func(context.Context, string) (stri
 			line, err = term.ReadPassword(terminal.Fd())
 			read <- err
 		}()
+
 		select {
 		case err := <-read:
 			return string(line), err

@@ -60,10 +60,12 @@ func (l *Login) Token(ctx context.Context, user string) (string, error) {
 	case isUsable:
 		l.printf("Your session has ended. Sign in again.\n")
 	}
+
 	if s, err = l.signIn(ctx, user); err != nil {
 		return "", fmt.Errorf("sign in to %s: %w", l.server, err)
 	}
 	l.printf("Signed in as %s.\n", s.User)
+
 	if err := l.save(s); err != nil {
 		l.printf("You'll have to sign in again next time, because the session can't be saved: %v\n", err)
 	}
@@ -82,6 +84,7 @@ func (l *Login) signIn(ctx context.Context, user string) (session, error) {
 	if user != "" && !l.isPrivate() {
 		return session{}, errors.New("the password would be sent unencrypted: use an https URL")
 	}
+
 	var methods struct {
 		Accounts bool `json:"accounts"`
 	}
@@ -95,6 +98,7 @@ func (l *Login) signIn(ctx context.Context, user string) (session, error) {
 	case !methods.Accounts:
 		return session{}, errors.New("this server has no passwords: leave out --user to sign in through the browser")
 	}
+
 	password, err := l.cfg.Ask(ctx, "Password for "+user+": ")
 	if err != nil {
 		return session{}, err
@@ -135,12 +139,14 @@ func (l *Login) SignOut(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	err = l.request(ctx, http.MethodDelete, "/v1/session", s.Token, nil, nil)
 	if hasStatus(err, http.StatusConflict) { // the browser's token has no ID
 		l.printf("This token can't be revoked on its own. It stays valid until it expires.\n")
 	} else if err != nil {
 		return fmt.Errorf("sign out of %s: %w", l.server, err)
 	}
+
 	if err := os.Remove(l.file()); err != nil {
 		return err
 	}

@@ -72,6 +72,7 @@ func (l *Login) requestOnce(ctx context.Context, method, path, token string, bod
 			return err
 		}
 	}
+
 	r, err := http.NewRequestWithContext(ctx, method, l.server.String()+path, &content)
 	if err != nil {
 		return err
@@ -80,11 +81,13 @@ func (l *Login) requestOnce(ctx context.Context, method, path, token string, bod
 	if token != "" {
 		r.Header.Set("Authorization", "Bearer "+token)
 	}
+
 	response, err := httpClient.Do(r)
 	if err != nil {
 		return err
 	}
 	defer response.Body.Close()
+
 	decoder := json.NewDecoder(io.LimitReader(response.Body, maxResponse))
 	if response.StatusCode >= http.StatusMultipleChoices {
 		refused := &refusal{status: response.StatusCode}

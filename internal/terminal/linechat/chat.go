@@ -130,23 +130,27 @@ func (c *Chat) Run(ctx context.Context) error {
 func (c *Chat) converse(ctx context.Context) (err error) {
 	defer c.client.Close()
 	defer c.encryption.Close()
+
 	if _, err := c.client.Connected(ctx); err != nil {
 		if ctx.Err() != nil && c.hasGreeted() { // the greeting is printed before Connected returns
 			return nil
 		}
 		return fmt.Errorf("cannot connect to %s: %w", c.cfg.URL, err)
 	}
+
 	if with := c.cfg.With; with != "" {
 		if c.to, err = c.find(ctx, with); err != nil {
 			return fmt.Errorf("--with %s: %w", with, err)
 		}
 		c.warnIfDeactivated(ctx)
 	}
+
 	ctx, cancel := context.WithCancel(ctx)
 	var printing sync.WaitGroup
 	defer printing.Wait()
 	defer cancel()
 	printing.Go(func() { c.printSealed(ctx) })
+
 	lines := make(chan string)
 	reading := make(chan error, 1)
 	go func() { // ends with the input, possibly after Run has returned
@@ -161,6 +165,7 @@ func (c *Chat) converse(ctx context.Context) (err error) {
 		}
 		reading <- s.Err()
 	}()
+
 	for {
 		select {
 		case line := <-lines:
@@ -189,6 +194,7 @@ func (c *Chat) find(ctx context.Context, with string) (event.Conv, error) {
 	if err != nil {
 		return event.Conv{}, err
 	}
+
 	if c.cfg.Encrypted {
 		conv, err := c.encryption.Find(ctx, with)
 		if err != nil {
@@ -196,12 +202,14 @@ func (c *Chat) find(ctx context.Context, with string) (event.Conv, error) {
 		}
 		return conv.ID, nil
 	}
+
 	if conv, err := event.ParseConv(with); err == nil {
 		return conv, nil
 	}
 	if err := event.CheckUser(with); err != nil {
 		return event.Conv{}, err
 	}
+
 	conv, err := c.client.Create(ctx, wire.Create{Kind: event.ConvDM, Members: []string{with}})
 	if err != nil {
 		return event.Conv{}, err
@@ -220,6 +228,7 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 	if c.to == (event.Conv{}) {
 		return fmt.Errorf("%q has %w", clip(line), ErrNoRecipient)
 	}
+
 	message := wire.Send{Conv: c.to, Kind: event.KindMessage, Text: line, Mentions: client.Mentions(line)}
 	if c.to.IsEncrypted() {
 		var err error
@@ -227,6 +236,7 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 			return errors.Join(err, c.finish(ctx))
 		}
 	}
+
 	select {
 	case c.slots <- struct{}{}:
 	case <-c.client.Done():
@@ -234,6 +244,7 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	}
+
 	c.unsent.Add(1)
 	err := c.client.Post(message, func(sent *wire.Sent, err error) {
 		<-c.slots
@@ -241,6 +252,7 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 			c.noteEcho(sent.ID)
 			return
 		}
+
 		c.mu.Lock()
 		c.failed = fmt.Errorf("not sent: %q: %w", clip(line), err)
 		c.mu.Unlock()
@@ -290,11 +302,13 @@ func clip(line string) string {
 func (c *Chat) finish(ctx context.Context) error {
 	ctx, cancel := stall.WithTimeout(ctx, c.client, responseTimeout)
 	defer cancel()
+
 	if c.cfg.Frames { // frames without an id get no response, but are processed before this one
 		if err := c.sendFrame(ctx, fmt.Appendf(nil, `{"t":"ping","id":%d}`, lastID)); err != nil {
 			return err
 		}
 	}
+
 	sent := make(chan struct{})
 	go func() { c.unsent.Wait(); close(sent) }()
 	select {
@@ -304,6 +318,7 @@ func (c *Chat) finish(ctx context.Context) error {
 	case <-ctx.Done():
 		return errors.New("some requests got no response: their messages may not have been sent")
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.failed
@@ -322,6 +337,7 @@ func (c *Chat) printEvent(e *event.Event) {
 		c.print("%s  %s\n", at, escape.Line(text))
 		return
 	}
+
 	switch e.Kind {
 	case event.KindMessage, event.KindEdit, event.KindReaction:
 		c.print("%s  %s (%s): %s\n", at, e.From, event.RegionOf(e.Origin), escape.Line(e.Text))

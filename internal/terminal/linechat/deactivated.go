@@ -18,17 +18,20 @@ func (c *Chat) warnIfDeactivated(ctx context.Context) {
 	if c.cfg.Notes == nil || c.cfg.Frames {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, recipientTimeout)
 	defer cancel()
 	conv, err := c.client.Info(ctx, c.to)
 	if err != nil || conv.Kind != event.ConvDM {
 		return
 	}
+
 	var users []string
 	for _, m := range conv.Members {
 		users = append(users, m.User)
 	}
 	profiles, _ := c.client.Profiles(ctx, users...) // none after an error
+
 	for _, p := range profiles {
 		if p.IsDeactivated {
 			_, _ = fmt.Fprintf(c.cfg.Notes, "Warning: %s is deactivated, and can't read your messages.\n",

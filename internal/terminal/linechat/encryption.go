@@ -37,6 +37,7 @@ func (c *Chat) printSealed(ctx context.Context) {
 	if c.cfg.Frames { // events are printed as they are
 		return
 	}
+
 	c.encryption.Start(ctx)
 	for {
 		select {
@@ -44,6 +45,7 @@ func (c *Chat) printSealed(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
+
 		o, err := c.encryption.Receive(ctx, c.sealed)
 		for ; err == nil; o, err = c.encryption.Receive(ctx, c.sealed) {
 			c.printOpened(o)
@@ -60,6 +62,7 @@ func (c *Chat) printOpened(o chate2e.Opened) {
 		c.notePrinted(o.Event)
 		return
 	}
+
 	if o.Remark != "" {
 		c.printRemark("about the next line: " + o.Remark)
 	}

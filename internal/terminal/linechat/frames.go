@@ -24,6 +24,7 @@ func (c *Chat) sendFrame(ctx context.Context, frame []byte) error {
 		ID uint64 `json:"id"`
 	}
 	_ = json.Unmarshal(frame, &head) // the server reports errors in the frame
+
 	if head.T == wire.TypeSend {
 		if err := checkNoPlainText(frame); err != nil {
 			return err
@@ -35,6 +36,7 @@ func (c *Chat) sendFrame(ctx context.Context, frame []byte) error {
 			return err
 		}
 	}
+
 	if head.ID != 0 {
 		select {
 		case c.slots <- struct{}{}:
@@ -48,6 +50,7 @@ func (c *Chat) sendFrame(ctx context.Context, frame []byte) error {
 		c.mu.Unlock()
 		c.unsent.Add(1)
 	}
+
 	return c.sendWhenRoom(ctx, frame)
 }
 
@@ -79,6 +82,7 @@ func (c *Chat) printFrame(msg []byte) {
 	if head.Re != lastID {
 		c.print("%s\n", msg)
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	frames := c.pendingFrames[head.Re]
@@ -88,6 +92,7 @@ func (c *Chat) printFrame(msg []byte) {
 		})
 		return
 	}
+
 	if head.T == wire.TypeError && (len(frames) > 0 || head.Re == 0) {
 		c.failed = fmt.Errorf("frame %d was rejected: %s: %s", head.Re, head.Code, head.Message)
 	}

@@ -19,6 +19,7 @@ func (c *Chat) closeAfterTimeout() error {
 			c.client.Close()
 			return fmt.Errorf("no connection for %s: %w", c.cfg.Timeout, err)
 		}
+
 		select {
 		case <-c.lost:
 		case <-c.client.Done():

@@ -22,16 +22,19 @@ func Resolve(ctx context.Context, client Lister, text string) (string, error) {
 	if !strings.HasPrefix(text, "#") {
 		return text, nil
 	}
+
 	name := fold.Name(text)
 	if name == "" {
 		return "", errors.New("no name: want a room such as #general")
 	}
+
 	var ids []string
 	for next := (wire.List{Limit: wire.MaxPage}); ; {
 		page, err := client.List(ctx, next)
 		if err != nil {
 			return "", err
 		}
+
 		for _, c := range page.Conversations {
 			if c.Kind == event.ConvRoom && fold.Name(c.Name) == name && !slices.Contains(ids, c.ID.String()) {
 				ids = append(ids, c.ID.String())
@@ -42,6 +45,7 @@ func Resolve(ctx context.Context, client Lister, text string) (string, error) {
 			break
 		}
 	}
+
 	switch len(ids) {
 	case 0:
 		return "", errors.New("none of your rooms has this name: check the spelling, or join the room first")

@@ -133,6 +133,7 @@ func (m *model) change(users []string, done string, f roomChange) (tea.Cmd, erro
 	case c.isDirect():
 		return nil, errNotARoom
 	}
+
 	return m.request(func(ctx context.Context) answerMsg {
 		err := f(ctx, c.conv, users...)
 		return func(m *model) tea.Cmd {
@@ -171,17 +172,20 @@ func (m *model) showMembers([]string) (tea.Cmd, error) {
 	if c == nil {
 		return nil, errNoConversation
 	}
+
 	return m.request(func(ctx context.Context) answerMsg {
 		reply, err := m.client.Members(ctx, wire.Members{Conv: c.conv, Limit: wire.MaxPage})
 		if err != nil {
 			return errorAnswer(err)
 		}
+
 		var states map[string]string
 		if c.conv.IsEncrypted() {
 			if states, err = m.encryption.MemberStates(ctx, c.conv); err != nil {
 				return errorAnswer(err)
 			}
 		}
+
 		profiles := m.fetchNamed(ctx, usersOf(reply.Members))
 		return func(m *model) tea.Cmd {
 			m.learn(profiles...)
@@ -193,6 +197,7 @@ func (m *model) showMembers([]string) (tea.Cmd, error) {
 			if reply.More {
 				p.lines = append(p.lines, fmt.Sprintf("Showing the first %d members.", len(reply.Members)))
 			}
+
 			m.panel = p
 			return nil
 		}

@@ -34,9 +34,11 @@ func (m *model) completeKey(name string) (tea.Cmd, bool) {
 		m.suggest(c.suggestions[c.current].text, c.suggestions, (c.current+step+n)%n)
 		return nil, true
 	}
+
 	if name != "tab" || !m.chosen.IsZero() {
 		return nil, false
 	}
+
 	line := []rune(strings.Split(m.input.Value(), "\n")[m.input.Line()])
 	before := strings.ReplaceAll(string(line[:min(m.input.Column(), len(line))]), "\t", " ")
 	if m.input.Line() == 0 && m.isCommand(before) {
@@ -110,6 +112,7 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 		m.suggest(typed, m.userSuggestions(typed, prefix, users), 0)
 		return nil
 	}
+
 	conv, input, column := m.open, m.input.Value(), m.input.Column()
 	return m.request(func(ctx context.Context) answerMsg {
 		found, _ := m.findPeople(ctx, query)
@@ -118,6 +121,7 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 			for _, x := range found {
 				users = append(users, x.User)
 			}
+
 			if m.open == conv && m.input.Value() == input && m.input.Column() == column && m.input.Focused() {
 				m.suggest(typed, m.userSuggestions(typed, prefix, users), 0)
 			}
@@ -151,12 +155,14 @@ func (m *model) suggest(typed string, suggestions []suggestion, current int) {
 		m.showNote("No matches")
 		return
 	}
+
 	for range utf8.RuneCountInString(typed) {
 		m.input.update(tea.KeyPressMsg{Code: tea.KeyBackspace})
 	}
 	m.input.InsertString(suggestions[current].text)
 	m.resize()
 	m.completion = completion{suggestions, current}
+
 	var labels []string
 	for i := range min(len(suggestions), maxSuggested) {
 		labels = append(labels, suggestions[(current+i)%len(suggestions)].label)

@@ -139,12 +139,14 @@ func (c *conversation) addEvent(e *event.Event) {
 		}
 		return
 	}
+
 	at := event.Cursor(nil).With(e.Origin, e.Seq)
 	c.head, c.delivered = c.head.Max(at), c.delivered.Max(at)
 	c.version++
 	if c.skipBeyondWindow(e) {
 		return
 	}
+
 	i, _ := slices.BinarySearchFunc(c.events, e, event.Order)
 	c.events = slices.Insert(c.events, i, e)
 	c.known[id] = true
@@ -242,6 +244,7 @@ func (c *conversation) unread(me string) int {
 	if c.counted.version == c.version {
 		return c.counted.unread
 	}
+
 	n := 0
 	if c.hasServerCount() && (!c.hasNewestPage || !c.info.Unread.More) {
 		n, _ = c.unreadSinceInfo(c.events)
@@ -253,6 +256,7 @@ func (c *conversation) unread(me string) int {
 			}
 		}
 	}
+
 	c.counted.version, c.counted.unread = c.version, max(n, 0)
 	return c.counted.unread
 }

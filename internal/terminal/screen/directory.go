@@ -39,9 +39,11 @@ func (m *model) lookUpSoon(p *panel) tea.Cmd {
 	if (name == "" && !onlyRooms) || len(name) > wire.MaxFindText || !m.online {
 		return nil
 	}
+
 	if onlyRooms {
 		p.matches.remark = "Searching public rooms…"
 	}
+
 	whileCurrent := func(f answerMsg) answerMsg {
 		return func(m *model) tea.Cmd {
 			if m.panel != p || p.filter != filter {
@@ -50,6 +52,7 @@ func (m *model) lookUpSoon(p *panel) tea.Cmd {
 			return f(m)
 		}
 	}
+
 	lookUp := m.request(func(ctx context.Context) answerMsg {
 		found := m.findRooms(ctx, name)
 		if !onlyRooms {
@@ -62,6 +65,7 @@ func (m *model) lookUpSoon(p *panel) tea.Cmd {
 			return nil
 		})
 	})
+
 	return tea.Tick(lookUpAfter, func(time.Time) tea.Msg {
 		return whileCurrent(func(*model) tea.Cmd { return lookUp })
 	})
@@ -105,6 +109,7 @@ func (m *model) findRooms(ctx context.Context, query string) matches {
 			page.Rooms = slices.Concat(page.Rooms[i:i+1], page.Rooms[:i], page.Rooms[i+1:])
 		}
 	}
+
 	var refusal *wire.Error
 	switch {
 	case errors.As(err, &refusal) && refusal.Code == wire.CodeUnsupported:
@@ -156,6 +161,7 @@ func (m *model) joinRoom(words []string) (tea.Cmd, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		named := slices.DeleteFunc(page.Rooms, func(r wire.Room) bool { return fold.Name(r.Name) != fold.Name(name) })
 		if len(named) != 1 || len(page.Unreachable) > 0 {
 			return nil, errNoSingleRoom

@@ -91,6 +91,7 @@ func (m *model) fetchWarning(c *conversation) tea.Cmd {
 	if s.isChecking || s.checkedAt == m.encryption.changes || c.hasLeft || !m.online {
 		return nil
 	}
+
 	s.isChecking, s.checkedAt = true, m.encryption.changes
 	return m.request(func(ctx context.Context) answerMsg {
 		warning, err := m.encryption.Warning(ctx, c.conv)
@@ -141,6 +142,7 @@ func (m *model) runEncryption(words []string) (tea.Cmd, error) {
 			return r.Conversation, err
 		}, func(m *model, err error) tea.Cmd { return errorAnswer(err)(m) }), nil
 	}
+
 	return m.request(func(ctx context.Context) answerMsg {
 		r, err := m.encryption.Run(ctx, conv, words...)
 		if err != nil {
@@ -159,10 +161,12 @@ func (m *model) showResult(conv event.Conv, r chate2e.Result) {
 		m.showNote("%s", r.Title)
 		return
 	}
+
 	p := &panel{kind: panelText, title: oneLine(r.Title)}
 	for _, text := range r.Lines {
 		p.lines = append(p.lines, oneLine(text))
 	}
+
 	switch {
 	case r.HasSecret:
 		p.kind, p.hint, m.encryption.unsaved = panelQuestion, "Press Ctrl-Y once you've saved it", p
@@ -182,6 +186,7 @@ func (m *model) showResult(conv event.Conv, r chate2e.Result) {
 			return cmd
 		}
 	}
+
 	m.panel = p
 }
 
@@ -191,6 +196,7 @@ func (m *model) signed(command string, plain roomChange) roomChange {
 		if !conv.IsEncrypted() {
 			return plain(ctx, conv, users...)
 		}
+
 		r, err := m.encryption.Run(ctx, conv, append([]string{command}, users...)...)
 		if len(r.Lines) > 0 { // there is more to say than that it is done
 			m.inbox.put(answerMsg(func(m *model) tea.Cmd {
@@ -220,6 +226,7 @@ func (m *model) completeEncryption(args, word string) tea.Cmd {
 			found = append(found, suggestion{c.Name + " ", c.Name})
 		}
 	}
+
 	m.suggest(word, found, 0)
 	return nil
 }

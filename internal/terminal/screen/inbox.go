@@ -45,6 +45,7 @@ func (i *inbox) next() tea.Msg {
 	case <-i.stop:
 		return nil
 	}
+
 	for len(batch) < batchSize {
 		select {
 		case m := <-i.ch:

@@ -31,12 +31,14 @@ func newInput() editor {
 	})
 	in.DynamicHeight, in.MinHeight, in.MaxHeight, in.MaxContentHeight = true, 1, maxInputLines, 1<<20
 	in.SetVirtualCursor(false)
+
 	in.KeyMap.InsertNewline = key.NewBinding(key.WithKeys("alt+enter", "shift+enter", "ctrl+j"))
 	// Ctrl-K opens conversations. Ctrl-V would run a program to read the clipboard; terminals send pasted text
 	// themselves.
 	in.KeyMap.DeleteAfterCursor.SetEnabled(false)
 	in.KeyMap.Paste.SetEnabled(false)
 	in.KeyMap.CopySelection.SetEnabled(false)
+
 	styleInput(&in, newStyles(true))
 	return editor{in}
 }
@@ -79,6 +81,7 @@ func (m *model) writeAbout(kind string) tea.Cmd {
 		m.showError(errNotOwnMessage)
 		return nil
 	}
+
 	t := target{kind: kind, id: r.ID()}
 	switch kind {
 	case event.KindEdit:
@@ -93,6 +96,7 @@ func (m *model) writeAbout(kind string) tea.Cmd {
 		m.restoreDraft() // an answer is a message, so it takes over the saved text
 		t.hint = "Replying to " + m.excerpt(r)
 	}
+
 	cmd := m.focusInput()
 	m.setTarget(t)
 	return cmd
@@ -123,6 +127,7 @@ func (m *model) submit() tea.Cmd {
 	if strings.TrimSpace(text) == "" {
 		return nil
 	}
+
 	var err error
 	switch {
 	case m.target.kind == event.KindReaction && !m.isCommand(text):
@@ -133,6 +138,7 @@ func (m *model) submit() tea.Cmd {
 			m.showError(err)
 			return nil
 		}
+
 		if !isEncryptionCommand(text) {
 			m.recall.add(text)
 		}
@@ -150,6 +156,7 @@ func (m *model) submit() tea.Cmd {
 		m.showError(err)
 		return nil
 	}
+
 	if m.target.kind != event.KindEdit && m.target.kind != event.KindReaction {
 		m.recall.add(text)
 	}
@@ -231,9 +238,11 @@ func (m *model) recallKey(name string) bool {
 	case name == "down" && r.offset > 0 && in.Line() == in.LineCount()-1 && at.RowOffset+1 >= at.Height:
 		by = -1
 	}
+
 	if by == 0 || r.offset+by > len(r.texts) {
 		return false
 	}
+
 	if r.offset == 0 {
 		r.current = in.Value()
 	}
@@ -242,6 +251,7 @@ func (m *model) recallKey(name string) bool {
 	if r.offset > 0 {
 		text = r.texts[len(r.texts)-r.offset]
 	}
+
 	in.SetValue(text)
 	m.resize()
 	return true

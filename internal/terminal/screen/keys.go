@@ -19,6 +19,7 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	if m.ending.isWaiting {
 		return nil // all other keys are ignored
 	}
+
 	m.retryConnection()
 	m.note = note{}
 	switch name {
@@ -27,12 +28,14 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 	case "ctrl+l":
 		return tea.ClearScreen
 	}
+
 	if m.panel != nil {
 		return m.panelKey(name, k)
 	}
 	if cmd, ok := m.completeKey(name); ok {
 		return cmd
 	}
+
 	switch name {
 	case "ctrl+k":
 		m.panel = m.switcher()
@@ -55,6 +58,7 @@ func (m *model) key(k tea.KeyPressMsg) tea.Cmd {
 		}
 		return m.focusInput()
 	}
+
 	if m.scrollKey(name) {
 		return nil
 	}
@@ -85,6 +89,7 @@ func (m *model) scrollKey(name string) bool {
 	if (name == "home" || name == "end") && m.chosen.IsZero() && m.input.Length() > 0 {
 		return false
 	}
+
 	switch name {
 	case "pgup":
 		m.scrollBy(-page)

@@ -68,12 +68,14 @@ func (c *conversation) rows() []*row {
 			c.applyTotals(l.rows)
 		}
 		l.rowsOf = c.version
+
 		l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return c.hasExpired(r.Event) })
 		if c.isDirect() {
 			l.rows = slices.DeleteFunc(l.rows, func(r *row) bool { return r.ServerMade() })
 		}
 		warnOncePerRun(l.rows) // last, so that a row that is shown has the warning
 	}
+
 	return l.rows
 }
 
@@ -161,6 +163,7 @@ func (m *model) look(r *row) rowLook {
 		chosen: r.ID() == m.chosen,
 		isDark: m.dark,
 	}
+
 	switch undone := client.Undone(r.Event, m.name); {
 	case undone != "":
 		v.text = oneLine(undone)
@@ -181,10 +184,12 @@ func (m *model) look(r *row) rowLook {
 		v.text = m.roomChangeText(r.Event)
 		return v
 	}
+
 	v.author = m.name(r.From)
 	if region := event.RegionOf(r.Origin); region != m.region && !r.Imported {
 		v.end = oneLine(region)
 	}
+
 	switch {
 	case r.deleted:
 		v.text = "(message deleted)"
@@ -204,6 +209,7 @@ func (m *model) look(r *row) rowLook {
 	if r.edited {
 		v.text += " (edited)"
 	}
+
 	switch {
 	case r.quoted != nil:
 		v.quote = m.excerpt(r.quoted)
@@ -218,6 +224,7 @@ func (m *model) look(r *row) rowLook {
 	if r.InThread {
 		v.quote = "In thread: " + v.quote
 	}
+
 	var parts []string
 	for _, x := range r.reactions {
 		parts = append(parts, fmt.Sprintf("%s %d", m.cells.clip(oneLine(x.text), 20), x.count()))
@@ -243,6 +250,7 @@ func (m *model) draw(v rowLook) []string {
 	if v.quote != "" {
 		out = append(out, margin+m.styles.dim.Render(m.cells.clip("╭ "+v.quote, room)))
 	}
+
 	text := v.text
 	if v.author != "" {
 		text = v.author + ": " + text
@@ -255,6 +263,7 @@ func (m *model) draw(v rowLook) []string {
 		if v.color != "" {
 			lead = ansi.Truncate(lead, indent-1, "") + m.styles.alertBar(v.color)
 		}
+
 		switch {
 		case v.author == "":
 			text = m.styles.dim.Render(text)
@@ -263,12 +272,14 @@ func (m *model) draw(v rowLook) []string {
 		}
 		out = append(out, lead+text)
 	}
+
 	last, end := len(out)-1, " "+m.styles.dim.Render(v.end)
 	if v.hasEndLine && m.cells.StringWidth(out[last]+end) >= v.width {
 		out = append(out, m.cells.ends("", end, v.width))
 	} else if v.end != "" {
 		out[last] = m.cells.ends(out[last], end, v.width)
 	}
+
 	if v.remark != "" {
 		for _, text := range m.cells.wrap("! "+v.remark, room) {
 			out = append(out, margin+m.styles.bad.Render(text))
@@ -284,6 +295,7 @@ func (m *model) draw(v rowLook) []string {
 			out = append(out, margin+m.styles.dim.Render(text))
 		}
 	}
+
 	for i := range out {
 		out[i] = m.cells.fit(out[i], v.width)
 		if v.chosen {
@@ -305,6 +317,7 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 		text:  withFiles(what+paragraphs(m.withNames(o.Text, o.Mentions)), o.files),
 		width: m.conversationWidth(), cells: m.cells, hasEndLine: true,
 	}
+
 	switch {
 	case o.state == answered:
 		v.end = "sent"
@@ -317,6 +330,7 @@ func (m *model) drawOutgoing(o *outgoing) []string {
 	default:
 		v.end = "queued"
 	}
+
 	out := m.draw(v)
 	if o.state == refused {
 		for _, text := range m.cells.wrapTo(errorText(o.err), v.width-indent, 2*maxHints) {

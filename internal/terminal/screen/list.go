@@ -17,10 +17,12 @@ func (m *model) entry(conv event.Conv, width int, chosen bool) string {
 		sign, name = "#", room
 	}
 	name = markedTitle(conv, name)
+
 	open := " "
 	if conv == m.open {
 		open = "›"
 	}
+
 	unread := ""
 	switch n := c.unread(m.user); {
 	case n > 99:
@@ -28,6 +30,7 @@ func (m *model) entry(conv event.Conv, width int, chosen bool) string {
 	case n > 0:
 		unread = fmt.Sprintf(" %d ", n)
 	}
+
 	name = m.cells.clip(name, width-3-m.cells.StringWidth(unread))
 	switch {
 	case chosen:

@@ -19,6 +19,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 	if c == nil {
 		return nil, errNoConversation
 	}
+
 	before := c.delivered
 	return m.request(func(ctx context.Context) answerMsg {
 		err := m.signed("leave", m.client.Remove)(ctx, c.conv, m.user)
@@ -48,6 +49,7 @@ func (m *model) announceAddition(join *event.Event) tea.Cmd {
 				return join.From == user || strings.HasPrefix(join.From, user+":")
 			})
 		}
+
 		return func(m *model) tea.Cmd {
 			if c := m.conversations[join.Conv]; isWanted && c != nil && !c.hasLeft {
 				m.showNote("%s added you to %s.", m.name(join.From), m.title(join.Conv))
@@ -87,6 +89,7 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	user := ""
 	if c := m.currentConversation(); c != nil {
 		user = m.directPartner(c)
@@ -97,15 +100,18 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 	if user == "" || user == m.user || len(users) > 1 {
 		return nil, errNoUserToBlock
 	}
+
 	both := []event.Conv{event.Direct(m.user, user), event.EncryptedDirect(m.user, user)} // a block holds in both
 	conv := both[0]
 	if m.conversations[conv] == nil && m.conversations[both[1]] != nil {
 		conv = both[1]
 	}
+
 	change, done := m.client.Unblock, "Unblocked %s."
 	if blocks {
 		change, done = m.client.Block, "Blocked %s. Use /unblock to undo this."
 	}
+
 	return m.request(func(ctx context.Context) answerMsg {
 		err := change(ctx, conv)
 		return func(m *model) tea.Cmd {
@@ -113,6 +119,7 @@ func (m *model) block(words []string, blocks bool) (tea.Cmd, error) {
 				m.showError(err)
 				return nil
 			}
+
 			for _, conv := range both {
 				if c := m.conversations[conv]; c != nil {
 					c.setBlocked(blocks)

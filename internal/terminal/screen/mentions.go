@@ -64,16 +64,19 @@ func mentionPositions(text string) (positions []int) {
 	if len(found) == 0 {
 		return nil
 	}
+
 	tagged := text
 	for i, at := range slices.Backward(found) {
 		tagged = tagged[:at[1]] + string(firstTag+rune(i)) + tagged[at[1]:]
 	}
+
 	prose := strings.Join(markdown.Prose(tagged), "")
 	for i, at := range found {
 		if strings.ContainsRune(prose, firstTag+rune(i)) {
 			positions = append(positions, at[1])
 		}
 	}
+
 	return positions
 }
 
@@ -88,6 +91,7 @@ func (m *model) matchName(text string, users []string) (user string, length int)
 	if slices.Contains(users, word) {
 		users = []string{word}
 	}
+
 	best := 0
 	consider := func(candidate string, n, rank int) {
 		switch score := 3*n + rank; {
@@ -97,6 +101,7 @@ func (m *model) matchName(text string, users []string) (user string, length int)
 			user = ""
 		}
 	}
+
 	for _, candidate := range users {
 		if strings.EqualFold(candidate, word) {
 			consider(candidate, len(word), 2)
@@ -110,6 +115,7 @@ func (m *model) matchName(text string, users []string) (user string, length int)
 			consider(candidate, len(typed), 0)
 		}
 	}
+
 	return user, length
 }
 

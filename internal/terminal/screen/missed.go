@@ -43,6 +43,7 @@ func (m *model) missedBar(c *conversation, width int) string {
 	if len(above) == 0 {
 		return ""
 	}
+
 	n := fmt.Sprint(len(above))
 	if c.mayHaveMore(above) {
 		n += "+"
@@ -51,6 +52,7 @@ func (m *model) missedBar(c *conversation, width int) string {
 	if n == "1" {
 		noun = "message"
 	}
+
 	text := " ↑ " + n + " new " + noun + " above"
 	if areLate {
 		text = " ↑ " + n + " earlier " + noun + " arrived"
@@ -58,6 +60,7 @@ func (m *model) missedBar(c *conversation, width int) string {
 	if slices.ContainsFunc(above, func(u *unreadEvent) bool { return u.isMention }) {
 		text += " @"
 	}
+
 	for _, keys := range []string{"Ctrl-O jump · Esc dismiss ", "Ctrl-O jump ", "Ctrl-O "} {
 		if m.cells.StringWidth(text+keys) < width {
 			return m.styles.bar.Render(m.cells.ends(text, keys, width))
@@ -111,6 +114,7 @@ func (m *model) seekUnseen(c *conversation) {
 		}
 		c.scroll.setTop(lines, m.conversationHeight(), top-1, !c.window.isCut)
 	}
+
 	c.scroll.seek = false
 }
 

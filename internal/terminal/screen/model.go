@@ -128,6 +128,7 @@ func newModel(cfg Config, in *inbox) *model {
 	if cfg.Location == nil {
 		cfg.Location = time.Local
 	}
+
 	m := &model{
 		ctx:           context.Background(),
 		cfg:           cfg,
@@ -145,6 +146,7 @@ func newModel(cfg Config, in *inbox) *model {
 		deleted:       make(map[event.Conv]bool),
 		people:        newPeople(),
 	}
+
 	m.resize()
 	return m
 }
@@ -309,6 +311,7 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 	c.noteDeletion(e)
 	m.noteArrival(c, e)
 	m.moveInOrder(e.Conv)
+
 	if e.ServerMade() || e.ChangesRoom() {
 		m.applyRoomChange(c, e)
 	}
@@ -325,6 +328,7 @@ func (m *model) handleEvent(e *event.Event) (cmd tea.Cmd) {
 			cmd = m.announceAddition(e)
 		}
 	}
+
 	m.trim(c)
 	return cmd
 }
@@ -382,6 +386,7 @@ func (m *model) handleState(st client.State) tea.Cmd {
 		clear(m.presence.status) // statuses are not updated without a connection
 		return nil
 	}
+
 	m.connection = connection{
 		online:    true,
 		user:      w.User,
@@ -391,10 +396,12 @@ func (m *model) handleState(st client.State) tea.Cmd {
 		textLimit: w.Limits.TextBytes,
 	}
 	m.fileLimit, m.outage.Incomplete = w.Limits.FileBytes, w.Incomplete
+
 	m.people.want(m.user)
 	for _, about := range w.Conversations {
 		m.updateConversation(about)
 	}
+
 	return tea.Batch(m.ping(), m.startEncryption(w), m.openFirst(), m.watch())
 }
 
@@ -453,6 +460,7 @@ func (m *model) directPartner(c *conversation) string {
 	if !c.isOneToOne() {
 		return ""
 	}
+
 	if c.conv.IsEncrypted() { // its ID proves who can read it
 		for _, x := range c.info.Members {
 			if event.EncryptedDirect(m.user, x.User) == c.conv {
@@ -461,6 +469,7 @@ func (m *model) directPartner(c *conversation) string {
 		}
 		return ""
 	}
+
 	for _, x := range c.info.Members {
 		if x.User != m.user {
 			return x.User

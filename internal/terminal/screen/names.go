@@ -42,6 +42,7 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 		called := slices.DeleteFunc(slices.Clone(users), func(x string) bool {
 			return name == "" || fold.Text(m.people.profiles[x].Name) != fold.Text(name)
 		})
+
 		switch {
 		case slices.Contains(users, user) || len(called) == 0:
 		case len(called) > 1:
@@ -51,6 +52,7 @@ func (m *model) usersNamed(names, users []string) (found []string, err error) {
 		}
 		found = append(found, user)
 	}
+
 	return found, nil
 }
 
@@ -83,12 +85,14 @@ func (m *model) amongMembers(change roomChange) roomChange {
 func (m *model) allMembers(ctx context.Context, conv event.Conv) (users []string) {
 	ctx, cancel := context.WithTimeout(ctx, membersTimeout)
 	defer cancel()
+
 	next := wire.Members{Conv: conv, Limit: wire.MaxPage}
 	for range maxMemberPages {
 		page, err := m.client.Members(ctx, next)
 		if err != nil {
 			return nil
 		}
+
 		for _, x := range page.Members {
 			users, next.After = append(users, x.User), x.User
 		}

@@ -28,16 +28,19 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 		}
 		c.trim(maxClosed)
 	}
+
 	c := m.conversationOf(conv)
 	if m.currentConversation() == nil { // unsent text belongs to the first conversation that is opened
 		c.draft.text = m.input.Value()
 	}
+
 	m.open, m.chosen, m.hasOpenedFirst = conv, event.ID{}, true
 	c.scroll, c.unreadFrom = scroll{follow: true}, nil
 	c.reading.isListing, c.reading.hasFailed = false, false
 	for _, missing := range c.missing {
 		missing.hasFailed = false // the outage may be over
 	}
+
 	if n := c.unread(m.user); n > 0 {
 		c.unreadFrom = append(event.Cursor{}, c.read...)
 		isExact := c.isListed() || (c.hasServerCount() && !c.info.Unread.More)
@@ -45,6 +48,7 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 		c.scroll.awaitsBacklog = (n > minBacklog || c.isCountCut) && !c.isMarkLoaded() && !c.hasLeft
 	}
 	c.version++
+
 	m.recall.offset = 0
 	m.input.SetValue(c.draft.text)
 	m.target, m.savedDraft = c.draft.target, c.draft.previous
@@ -66,6 +70,7 @@ func (m *model) choose(by int) tea.Cmd {
 	if c == nil || len(c.rows()) == 0 {
 		return nil
 	}
+
 	rows, height := c.rows(), m.conversationHeight()
 	at := slices.IndexFunc(rows, func(r *row) bool { return r.ID() == m.chosen }) + by
 	if m.chosen.IsZero() {
@@ -76,6 +81,7 @@ func (m *model) choose(by int) tea.Cmd {
 		}
 		at = slices.IndexFunc(rows, func(r *row) bool { return r.ID() == lines[bottom].id })
 	}
+
 	m.chosen = rows[min(max(at, 0), len(rows)-1)].ID()
 	m.input.Blur()
 	c.scroll.reveal(m.lines(c), height, m.chosen, !c.window.isCut)

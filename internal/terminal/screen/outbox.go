@@ -27,10 +27,12 @@ func (m *model) postWith(files attachments, kind, text string, ref event.ID) err
 	if c == nil {
 		return errNoConversation
 	}
+
 	text = emoji.Replace(text)
 	if err := cmp.Or(c.checkWritable(kind), m.tooLong(text)); err != nil {
 		return err
 	}
+
 	o := &outgoing{
 		Send: wire.Send{Conv: c.conv, Key: uuid.NewString(), Kind: kind, Text: text, Ref: ref},
 		at:   time.Now(),
@@ -39,15 +41,18 @@ func (m *model) postWith(files attachments, kind, text string, ref event.ID) err
 	if kind == event.KindMessage || kind == event.KindEdit {
 		o.Mentions, o.attachments = m.mentionsIn(c, text), files
 	}
+
 	if chate2e.NeedsSealing(c.conv, kind) {
 		var err error
 		if o.draft, err = c.draftOf(o); err != nil {
 			return err
 		}
 	}
+
 	if err := m.send(o); err != nil {
 		return err
 	}
+
 	c.outgoing = append(c.outgoing, o)
 	c.version++
 	c.scroll = scroll{follow: true}
@@ -75,6 +80,7 @@ func (m *model) send(o *outgoing) error {
 // handleOutcome handles the answer to a sent event.
 func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 	m.ending.lastAnswerAt = time.Now()
+
 	c := m.conversations[o.conv]
 	if c == nil { // the room was deleted
 		return m.quitIfAnswered()
@@ -83,6 +89,7 @@ func (m *model) handleOutcome(o outcomeMsg) tea.Cmd {
 	if i < 0 {
 		return m.quitIfAnswered() // the event was received before its answer
 	}
+
 	switch {
 	case o.err == nil:
 		c.outgoing[i].state = answered
@@ -113,6 +120,7 @@ func (m *model) retry([]string) (tea.Cmd, error) {
 	if c == nil {
 		return nil, errNoConversation
 	}
+
 	n := 0
 	for _, o := range c.outgoing {
 		if o.state != refused {
@@ -124,6 +132,7 @@ func (m *model) retry([]string) (tea.Cmd, error) {
 		o.state, o.err = unanswered, nil
 		n++
 	}
+
 	c.version++
 	m.showNote("Resending %s.", count(n, "message"))
 	return nil, nil

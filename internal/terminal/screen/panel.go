@@ -65,12 +65,14 @@ func (m *model) help() *panel {
 	} {
 		put(k[0], k[1])
 	}
+
 	p.lines = append(p.lines, "")
 	for _, c := range m.offeredCommands() {
 		put(strings.TrimSpace("/"+c.name+" "+c.args), c.help)
 	}
 	put("@NAME, then Tab", "Complete a name, command or path")
 	put("//TEXT, ??", "Start a message with / or ?")
+
 	if m.encryption.isOffered {
 		p.lines = append(p.lines, "", "Commands after "+encryptionCommand)
 		for _, c := range chate2e.Commands() {
@@ -127,6 +129,7 @@ func (m *model) panelKey(name string, k tea.KeyPressMsg) tea.Cmd {
 		m.panel = nil
 		return nil
 	}
+
 	switch p.kind {
 	case panelSwitcher:
 		return m.switchKey(p, name, k)
@@ -182,6 +185,7 @@ func (m *model) panelHints(p *panel) string {
 		return ""
 	case panelText:
 	}
+
 	height := m.height - 3 - m.input.Height()
 	rest := max(len(p.body(m.conversationWidth(), m.cells))-height+1, 0)
 	switch {
@@ -198,6 +202,7 @@ func (m *model) panelView(p *panel, width, height int) []string {
 	head, body := m.styles.strong.Render(m.cells.clip(p.title, width-1)), []string(nil)
 	m.move(p, 0) // the height may have changed with a note
 	top := p.top
+
 	if p.kind == panelSwitcher {
 		head += " " + m.cells.clip(p.filter, width-m.cells.StringWidth(p.title)-4) + "_"
 	}
@@ -206,6 +211,7 @@ func (m *model) panelView(p *panel, width, height int) []string {
 	} else {
 		body = p.body(width, m.cells)
 	}
+
 	out := []string{m.cells.fit(" "+head, width)}
 	for i := range height - 1 {
 		text := ""

@@ -73,6 +73,7 @@ func pathSuggestions(typed string, onlyFolders bool) (found []suggestion) {
 		if !strings.HasPrefix(name, start) || (start == "" && name[0] == '.') || name != withoutControls(name) {
 			continue
 		}
+
 		if info, err := os.Stat(filepath.Join(folder, name)); err == nil && info.IsDir() {
 			name += string(filepath.Separator)
 			found = append(found, suggestion{quotePath(dir + name), name})
@@ -80,6 +81,7 @@ func pathSuggestions(typed string, onlyFolders bool) (found []suggestion) {
 			found = append(found, suggestion{quotePath(dir+name) + " ", name})
 		}
 	}
+
 	return found
 }
 
@@ -92,10 +94,12 @@ func safeName(name string) string {
 		return r
 	}, name)
 	name = strings.TrimFunc(name, func(r rune) bool { return r == '.' || r == '-' || unicode.IsSpace(r) })
+
 	if len(name) > maxSavedName {
 		ext := filepath.Ext(name[len(name)-20:])
 		name = strings.ToValidUTF8(name[:maxSavedName-len(ext)], "") + ext
 	}
+
 	if !filepath.IsLocal(name) { // empty, or a device on Windows
 		return "file" + name
 	}
@@ -108,6 +112,7 @@ func reserveName(folder, name string) (string, error) {
 	if strings.HasSuffix(name, ".tar"+ext) {
 		ext = ".tar" + ext
 	}
+
 	path := filepath.Join(folder, name)
 	for n := 1; ; n++ {
 		f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)

@@ -102,6 +102,7 @@ func (m *model) learn(profiles ...wire.Profile) {
 		x.IsBot = x.IsBot || p.profiles[x.User].IsBot // announcements of changes don't have it
 		p.profiles[x.User] = x
 	}
+
 	p.holders = make(map[string]int, 2*len(p.profiles))
 	for user, x := range p.profiles {
 		p.holders[nameKey(user)]++
@@ -109,6 +110,7 @@ func (m *model) learn(profiles ...wire.Profile) {
 			p.holders[name]++
 		}
 	}
+
 	for _, c := range m.conversations {
 		c.version++
 	}
@@ -206,9 +208,11 @@ func (m *model) fetchProfiles() tea.Cmd {
 	if p.isFetching || len(p.queue) == 0 {
 		return nil
 	}
+
 	n := min(len(p.queue), wire.MaxUsers)
 	users := slices.Compact(slices.Sorted(slices.Values(p.queue[:n])))
 	p.queue, p.isFetching = p.queue[n:], true
+
 	return m.request(func(ctx context.Context) answerMsg {
 		profiles, err := m.client.Profiles(ctx, users...)
 		return func(m *model) tea.Cmd {
@@ -227,6 +231,7 @@ func (m *model) fetchRoster() tea.Cmd {
 	if c == nil || c.hasLeft || c.roster.isCurrent || c.roster.isFetching || c.isDirect() {
 		return nil
 	}
+
 	c.roster.isCurrent, c.roster.isFetching = true, true
 	return m.request(func(ctx context.Context) answerMsg {
 		page, err := m.client.Members(ctx, wire.Members{Conv: c.conv, Limit: wire.MaxPage})

@@ -28,6 +28,7 @@ func (m *model) watch() tea.Cmd {
 	if m.presence.isWatching || !m.online {
 		return nil
 	}
+
 	var users []string
 	for _, conv := range m.order {
 		for _, user := range m.othersIn(m.conversations[conv]) {
@@ -40,6 +41,7 @@ func (m *model) watch() tea.Cmd {
 	if len(users) == 0 {
 		return nil
 	}
+
 	m.presence.isWatching = true
 	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		err := m.client.Watch(ctx, users...)
@@ -48,6 +50,7 @@ func (m *model) watch() tea.Cmd {
 			if err != nil {
 				return nil // repeated with the next connection or conversation
 			}
+
 			for _, user := range users {
 				m.presence.watched[user] = true
 			}

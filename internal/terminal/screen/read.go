@@ -34,6 +34,7 @@ func (m *model) markInView() tea.Cmd {
 	if c == nil {
 		return nil
 	}
+
 	c.leaveView()
 	if c.scroll.seek && !m.awaitsBacklog(c) {
 		m.seekUnseen(c)
@@ -41,11 +42,13 @@ func (m *model) markInView() tea.Cmd {
 	if !m.isWatching(c) || c.read.Covers(c.reading.listed) {
 		return nil
 	}
+
 	covered := 0
 	if above, _ := m.missed(c); len(above) > 0 {
 		covered = 1 // by the bar
 	}
 	first, last := m.visible(c, covered)
+
 	var wait time.Duration
 	for _, u := range c.reading.unseen() {
 		c.noteDelay(u.id(), u.Stamp, c.reading.latest.Stamp)
@@ -55,9 +58,11 @@ func (m *model) markInView() tea.Cmd {
 		}
 	}
 	m.setReadMark(c, c.nextMark())
+
 	if wait == 0 || m.isSettling {
 		return nil
 	}
+
 	m.isSettling = true
 	return tea.Tick(wait, func(time.Time) tea.Msg {
 		return answerMsg(func(m *model) tea.Cmd {

@@ -189,6 +189,7 @@ func (c *conversation) nextMark() event.Cursor {
 	if c.hasMoreToList() && !c.hasLeft && !c.isInBacklog() { // passing unlisted messages would make them look late
 		return mark
 	}
+
 	var held []string
 	end := r.listed
 	for i := range r.unread {
@@ -205,6 +206,7 @@ func (c *conversation) nextMark() event.Cursor {
 			mark = mark.With(u.Origin, u.seq)
 		}
 	}
+
 	if c.isInBacklog() {
 		return mark
 	}

@@ -19,6 +19,7 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 	if !m.online {
 		return nil
 	}
+
 	var direct, rooms []*conversation
 	for _, conv := range m.order {
 		switch c := m.conversations[conv]; {
@@ -30,6 +31,7 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 			rooms = append(rooms, c)
 		}
 	}
+
 	due := slices.Concat(direct, rooms)
 	var cmds []tea.Cmd
 	for _, c := range due[:min(len(due), maxRecounts-m.recounts)] {
@@ -42,6 +44,7 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 func (m *model) recount(c *conversation) tea.Cmd {
 	c.isCountCut = false
 	m.recounts++
+
 	return m.request(func(ctx context.Context) answerMsg {
 		about, err := m.client.Info(ctx, c.conv)
 		return func(m *model) tea.Cmd {
@@ -55,6 +58,7 @@ func (m *model) recount(c *conversation) tea.Cmd {
 				c.describe(about)
 				c.isCountCut = false // asking again would not count further
 			}
+
 			m.recounts--
 			return nil
 		}

@@ -28,12 +28,14 @@ func (m *model) toggleFollow() tea.Cmd {
 		m.showError(errNoMessageChosen)
 		return nil
 	}
+
 	conv, id := r.Conv, r.ID()
 	return m.request(func(ctx context.Context) answerMsg {
 		state, err := m.client.Thread(ctx, conv, id)
 		if err == nil {
 			state, err = m.client.Follow(ctx, conv, id, !state.Following)
 		}
+
 		return func(m *model) tea.Cmd {
 			switch {
 			case err != nil:

@@ -207,6 +207,7 @@ func (m *model) fetchMemberCount() tea.Cmd {
 	if c == nil || !c.hasMemberChanges || c.hasLeft || c.counting || !m.online {
 		return nil
 	}
+
 	c.hasMemberChanges, c.counting = false, true
 	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		about, err := m.client.Info(ctx, c.conv)
@@ -267,6 +268,7 @@ func (m *model) openFound(
 ) tea.Cmd {
 	p := &panel{kind: panelWaiting, title: "Opening " + oneLine(what) + "…"}
 	m.panel = p
+
 	return m.request(func(ctx context.Context) answerMsg {
 		about, err := find(ctx)
 		return func(m *model) tea.Cmd {
@@ -280,11 +282,13 @@ func (m *model) openFound(
 				}
 				return failed(m, err)
 			}
+
 			m.updateConversation(about)
 			if given {
 				m.showNote("Added %s to your conversations.", m.title(about.ID))
 				return m.watch()
 			}
+
 			cmds := []tea.Cmd{m.openConversation(about.ID), m.watch()}
 			for _, k := range p.heldKeys {
 				cmds = append(cmds, m.key(k))

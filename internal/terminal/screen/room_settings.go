@@ -46,11 +46,13 @@ func (m *model) deleteRoom(words []string) (tea.Cmd, error) {
 	case c.isDirect():
 		return nil, errNotARoom
 	}
+
 	title := m.title(c.conv)
 	if len(words) == 0 || !strings.EqualFold(roomName(words), roomName(strings.Fields(title))) {
 		return nil, userError("This permanently deletes all messages and files in " + title +
 			" for everyone. To confirm, enter /delete-room " + title)
 	}
+
 	return m.request(func(ctx context.Context) answerMsg {
 		err := m.client.DeleteRoom(ctx, c.conv)
 		return func(m *model) tea.Cmd {
@@ -80,20 +82,24 @@ func (m *model) forgetRoom(conv event.Conv, by string) tea.Cmd {
 	if m.deleted[conv] {
 		return nil
 	}
+
 	who := m.actor(by)
 	if by == m.user {
 		who = "You"
 	}
 	m.showNote("%s deleted %s.", who, m.title(conv))
+
 	m.stopTransfers(func(x *transfer) bool { return x.conv == conv })
 	m.deleted[conv] = true
 	delete(m.conversations, conv)
 	m.order = slices.DeleteFunc(m.order, func(c event.Conv) bool { return c == conv })
+
 	if p := m.panel; p != nil && p.kind == panelSwitcher {
 		m.showMatches(p, p.matches)
 	} else if m.open == conv {
 		m.panel = nil
 	}
+
 	if m.open != conv {
 		return nil
 	}

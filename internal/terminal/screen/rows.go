@@ -77,6 +77,7 @@ func withoutDuplicates(events []*event.Event) visibleEvents {
 			s.alias[e.ID()] = e.Ref
 			continue
 		}
+
 		if !e.ServerMade() {
 			k := author{e.From, e.Key}
 			if id, copied := first[k]; copied {
@@ -87,6 +88,7 @@ func withoutDuplicates(events []*event.Event) visibleEvents {
 		}
 		s.events = append(s.events, e)
 	}
+
 	return s
 }
 
@@ -109,6 +111,7 @@ func rowsOf(events []*event.Event) []*row {
 	messages := make(map[event.ID]*row)
 	calls := make(map[string]bool) // by key
 	times := timesOf(s.events)
+
 	for i, e := range s.events {
 		if e.Imported && e.Seq > 1 && (e.ServerMade() || e.ChangesRoom()) {
 			continue // the import has done that, not a person
@@ -131,11 +134,13 @@ func rowsOf(events []*event.Event) []*row {
 			}
 		}
 	}
+
 	reactionRows := make(map[event.ID]*row) // the row of each reaction, by the reaction's ID
 	for _, e := range s.events {
 		if e.Ref.IsZero() {
 			continue
 		}
+
 		ref := s.resolve(e.Ref)
 		target := messages[ref]
 		switch {
@@ -156,6 +161,7 @@ func rowsOf(events []*event.Event) []*row {
 			target.react(e)
 		}
 	}
+
 	return rows
 }
 

@@ -55,6 +55,7 @@ func New(cfg Config) (*Screen, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	m := newModel(cfg, in)
 	session := chate2e.New(c, chate2e.Config{
 		Dir:     cfg.KeysDir,
@@ -72,13 +73,16 @@ func (s *Screen) Run(ctx context.Context) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	m.ctx = ctx
+
 	_, err := tea.NewProgram(m, tea.WithInput(m.cfg.In), tea.WithOutput(m.cfg.Out), tea.WithEnvironment(os.Environ()),
 		tea.WithoutSignalHandler()).Run()
+
 	close(m.inbox.stop) // so that the client's handlers do not block
 	cancel()
 	m.transfers.running.Wait()
 	s.encryption.Close()
 	s.client.Close()
+
 	if err != nil {
 		err = fmt.Errorf("screen: %w", err)
 	}
@@ -95,6 +99,7 @@ func (m *model) result() error {
 			if o.state == answered {
 				continue
 			}
+
 			n++
 			reason := "The server didn't respond."
 			if o.err != nil {
@@ -104,6 +109,7 @@ func (m *model) result() error {
 			}
 			_, _ = fmt.Fprintf(m.cfg.Notes, "Not sent to %s: %s\n  %s\n", m.title(conv), o.summary(), reason)
 		}
+
 		d := &c.draft
 		if conv == m.open {
 			d = &draft{m.input.Value(), m.target, m.savedDraft}
@@ -114,14 +120,17 @@ func (m *model) result() error {
 			}
 		}
 	}
+
 	for _, x := range m.transfers.list {
 		if x.message == nil {
 			_, _ = fmt.Fprintf(m.cfg.Notes, "Download canceled: %s\n", filesText(x.files))
 		}
 	}
+
 	if p := m.encryption.unsaved; p != nil {
 		_, _ = fmt.Fprintf(m.cfg.Notes, "%s\n%s\n", p.title, strings.Join(p.lines, "\n"))
 	}
+
 	if n == 0 {
 		return nil
 	}

@@ -24,6 +24,7 @@ func (m *model) saveLatest([]string) (tea.Cmd, error) {
 	if c == nil {
 		return nil, errNoConversation
 	}
+
 	folder := m.arguments()
 	if path, rest := cutPath(folder); rest == "" && !exists(expandHome(folder)) {
 		folder = path
@@ -31,6 +32,7 @@ func (m *model) saveLatest([]string) (tea.Cmd, error) {
 	if info, err := os.Stat(expandHome(folder)); folder != "" && (err != nil || !info.IsDir()) {
 		return nil, userError(folder + " isn't a folder.")
 	}
+
 	for _, r := range slices.Backward(c.rows()) {
 		if r.hasFiles() {
 			return nil, m.save(r, expandHome(folder))
@@ -57,6 +59,7 @@ func (m *model) save(r *row, folder string) (err error) {
 			return fileError(err)
 		}
 	}
+
 	x := &transfer{conv: r.Conv, files: r.Files}
 	download := func(ctx context.Context, i int) (io.ReadCloser, error) {
 		if x.conv.IsEncrypted() {
@@ -64,6 +67,7 @@ func (m *model) save(r *row, folder string) (err error) {
 		}
 		return m.client.Download(ctx, x.conv, x.files[i].ID)
 	}
+
 	m.startTransfer(x, func(ctx context.Context, progress progressFunc) answerMsg {
 		var path string
 		for i, file := range x.files {
@@ -78,6 +82,7 @@ func (m *model) save(r *row, folder string) (err error) {
 				}
 			}
 		}
+
 		return func(m *model) tea.Cmd {
 			if len(x.files) > 1 {
 				path = filesText(x.files) + " in " + folder
@@ -109,11 +114,13 @@ func saveFile(
 	ctx context.Context, content io.ReadCloser, file event.File, folder string, progress func(int64),
 ) (string, error) {
 	defer content.Close()
+
 	part, err := os.CreateTemp(folder, ".parley-*.part")
 	if err != nil {
 		return "", err
 	}
 	defer os.Remove(part.Name())
+
 	n, err := io.Copy(io.MultiWriter(part, &progressWriter{report: progress}), io.LimitReader(content, file.Size+1))
 	if errors.Is(err, io.ErrUnexpectedEOF) || (err == nil && n != file.Size) {
 		err = errIncomplete
@@ -124,6 +131,7 @@ func saveFile(
 	if err := cmp.Or(err, part.Close(), ctx.Err()); err != nil {
 		return "", err
 	}
+
 	path, err := reserveName(folder, safeName(file.Name))
 	if err != nil {
 		return "", err

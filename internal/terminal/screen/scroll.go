@@ -34,12 +34,14 @@ func (s *scroll) setTop(lines []line, height, top int, latest bool) {
 		*s = scroll{follow: true}
 		return
 	}
+
 	top = min(max(top, 0), last)
 	// Lines below the last message are positioned relative to it.
 	at := top
 	for at > 0 && lines[at].id.IsZero() {
 		at--
 	}
+
 	id := lines[at].id
 	first := at
 	for first > 0 && lines[first-1].id == id {
@@ -48,6 +50,7 @@ func (s *scroll) setTop(lines []line, height, top int, latest bool) {
 	for first < len(lines)-1 && lines[first].rule {
 		first++
 	}
+
 	*s = scroll{id: id, offset: top - first}
 }
 
@@ -65,6 +68,7 @@ func (s *scroll) reveal(lines []line, height int, id event.ID, latest bool) {
 	if first < 0 {
 		return
 	}
+
 	top := s.top(lines, height)
 	switch {
 	case first < top:

@@ -53,6 +53,7 @@ func (m *model) openNext(c *conversation) tea.Cmd {
 	if s.isOpening {
 		return nil
 	}
+
 	var batch []*event.Event
 	for _, e := range slices.Concat(c.events, c.window.changes) {
 		o, ok := s.opened[e.ID()]
@@ -65,6 +66,7 @@ func (m *model) openNext(c *conversation) tea.Cmd {
 	if !s.isOpening {
 		return nil
 	}
+
 	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
 		results := m.openAll(m.ctx, batch, changes)
 		return answerMsg(func(m *model) tea.Cmd {
@@ -120,6 +122,7 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		quotes  = make(map[event.ID]string) // of doubtful reactions
 		asides  = make(map[event.ID]string) // of reactions under a former key
 	)
+
 	for _, e := range events {
 		if !chate2e.NeedsOpening(e) {
 			shown = append(shown, e)
@@ -129,6 +132,7 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		if o.Event == nil {
 			o = chate2e.Unreadable(e, errDecrypting)
 		}
+
 		ref := copies.resolve(o.Event.Ref)
 		switch target, isLoaded := results[ref]; {
 		case e.Kind == event.KindMessage && o.Err != nil:
@@ -156,6 +160,7 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 		}
 		shown = append(shown, o.Event)
 	}
+
 	rows := slices.DeleteFunc(rowsOf(shown), func(r *row) bool { return results[r.ID()].IsCopy() })
 	for _, r := range rows {
 		o := results[r.ID()]
@@ -169,6 +174,7 @@ func decryptedRows(conv event.Conv, events []*event.Event, opened map[event.ID]o
 			r.text, r.mentions, r.edited, r.remark = "", nil, false, ""
 		}
 	}
+
 	return rows
 }
 
@@ -184,6 +190,7 @@ func warnOncePerRun(rows []*row) {
 	day := func(r *row) string { return time.UnixMilli(r.saidAt).Format(time.DateOnly) }
 	firsts := make(map[string]*row) // of each sender's latest run
 	others := make(map[*row]int)    // how many messages follow a run's first
+
 	for _, r := range rows {
 		switch first := firsts[r.From]; {
 		case r.Kind != event.KindMessage || r.deleted:
@@ -198,6 +205,7 @@ func warnOncePerRun(rows []*row) {
 			r.remark = strings.TrimSpace(strings.Replace(r.remark, e2e.WarningText(r.keyWarning), "", 1))
 		}
 	}
+
 	for r, n := range others {
 		text := e2e.WarningText(r.keyWarning)
 		if n == 1 {
@@ -205,6 +213,7 @@ func warnOncePerRun(rows []*row) {
 		} else if n > 1 {
 			text += fmt.Sprintf(" This also applies to their next %d messages.", n)
 		}
+
 		if r.keyWarning == e2e.WarningFormerKey {
 			r.aside = joinRemarks(text, r.aside)
 		} else {
@@ -238,9 +247,11 @@ func (m *model) sealNext(c *conversation) tea.Cmd {
 	if i < 0 || c.sealed.isSealing {
 		return nil
 	}
+
 	o := c.outgoing[i]
 	draft := *o.draft
 	c.sealed.isSealing = true
+
 	return func() tea.Msg { // without a deadline, because it may have to wait for a connection
 		f, skipped, err := m.encryption.Seal(m.ctx, draft)
 		return answerMsg(func(m *model) tea.Cmd {
@@ -248,6 +259,7 @@ func (m *model) sealNext(c *conversation) tea.Cmd {
 			if len(skipped) > 0 {
 				c.sealed.checkedAt = 0
 			}
+
 			if err == nil {
 				o.sealed = &f
 				err = m.send(o)

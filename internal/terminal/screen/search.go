@@ -32,6 +32,7 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 	if c := m.currentConversation(); c != nil && c.conv.IsEncrypted() {
 		return m.searchSealed(c, words), nil
 	}
+
 	query := strings.Join(words, " ")
 	return m.showResults("Search results for "+oneLine(query), func(ctx context.Context, _ bool) (results, error) {
 		zone := timeZoneOf(m.cfg.Location)
@@ -39,20 +40,24 @@ func (m *model) search(words []string) (tea.Cmd, error) {
 		if err != nil {
 			return results{}, m.offerToJoin(ctx, query, err)
 		}
+
 		// Nobody has signed what the server claims to have found in an encrypted conversation.
 		found.Results = slices.DeleteFunc(found.Results, func(r wire.FoundMessage) bool {
 			return r.Event.Conv.IsEncrypted()
 		})
+
 		var users []string
 		for _, r := range found.Results {
 			users = append(users, namedIn(r.Event)...)
 		}
 		profiles := m.fetchNamed(ctx, users)
+
 		return results{isPartial: found.Incomplete, lines: func() (lines []string) {
 			m.learn(profiles...)
 			for _, r := range found.Results {
 				lines = append(lines, m.listLine(r.Event, m.title(r.Event.Conv)+" "))
 			}
+
 			switch {
 			case len(found.Results) == 0:
 				lines = append(lines, "No results")

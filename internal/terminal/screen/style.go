@@ -18,6 +18,7 @@ func newStyles(dark bool) styles {
 	fg := func(light, dark string) lipgloss.Style {
 		return lipgloss.NewStyle().Foreground(choose(lipgloss.Color(light), lipgloss.Color(dark)))
 	}
+
 	s := styles{
 		dim:    fg("242", "246"),
 		strong: lipgloss.NewStyle().Bold(true),
@@ -26,6 +27,7 @@ func newStyles(dark bool) styles {
 		bad:    fg("124", "210"),
 		chosen: lipgloss.NewStyle().Reverse(true),
 	}
+
 	authorColors := [][2]string{
 		{"25", "75"}, {"28", "114"}, {"90", "177"}, {"130", "215"}, {"30", "80"}, {"125", "211"},
 	}

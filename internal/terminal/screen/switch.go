@@ -54,12 +54,14 @@ func (m *model) listChoices(p *panel) {
 		}
 	}
 	slices.SortStableFunc(p.choices, func(a, b choice) int { return m.rank(a.conv, name) - m.rank(b.conv, name) })
+
 	for _, person := range p.matches.people {
 		if !partners[person.User] {
 			p.choices = append(p.choices, choice{user: person.User, text: personText(person)})
 			partners[person.User] = true
 		}
 	}
+
 	if !partners[name] && name != "" && name[0] != '#' && len(name) <= event.MaxDisplayName {
 		p.choices = append(p.choices, choice{user: name, text: "New message to " + name, isTyped: true})
 	}
@@ -93,6 +95,7 @@ func (m *model) choicesView(p *panel, width int) (out []string) {
 		}
 		out = append(out, text)
 	}
+
 	remark := p.matches.remark
 	if remark == "" && len(out) == 0 {
 		remark = "No matches"
@@ -127,6 +130,7 @@ func (m *model) openChoice(c choice) tea.Cmd {
 		m.showError(err)
 		return nil
 	}
+
 	switch {
 	case c.text == "":
 		return m.openConversation(c.conv)
@@ -135,6 +139,7 @@ func (m *model) openChoice(c choice) tea.Cmd {
 	case c.user != "":
 		return m.openNamed(c.user, failed)
 	}
+
 	return m.openFound("the room", func(ctx context.Context) (*wire.Conversation, error) {
 		return m.client.JoinRoom(ctx, c.conv)
 	}, failed)

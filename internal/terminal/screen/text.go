@@ -105,6 +105,7 @@ func (c cells) wrap(s string, width int) []string {
 			line += part
 			used += c.StringWidth(part)
 		}
+
 		for text != "" {
 			var part string
 			part, text, _, state = uniseg.FirstLineSegmentInString(text, state)
@@ -118,6 +119,7 @@ func (c cells) wrap(s string, width int) []string {
 		}
 		out = append(out, strings.TrimRight(line, " "))
 	}
+
 	return out
 }
 

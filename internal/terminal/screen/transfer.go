@@ -42,6 +42,7 @@ func (m *model) startTransfer(x *transfer, work func(context.Context, progressFu
 	ctx, cancel := context.WithCancel(m.ctx)
 	x.cancel = cancel
 	m.transfers.list = append(m.transfers.list, x)
+
 	in := m.inbox
 	progress := func(file int, bytes int64) {
 		percent := min(100*(totalSize(x.files[:file])+bytes)/max(totalSize(x.files), 1), 99)
@@ -52,6 +53,7 @@ func (m *model) startTransfer(x *transfer, work func(context.Context, progressFu
 			}))
 		}
 	}
+
 	m.transfers.running.Go(func() {
 		defer cancel()
 		finish := work(ctx, progress)
@@ -98,10 +100,12 @@ func (m *model) transferText() string {
 	if n == 0 {
 		return ""
 	}
+
 	x, verb := m.transfers.list[n-1], "Saving"
 	if x.message != nil {
 		verb = "Uploading"
 	}
+
 	text := fmt.Sprintf("%s %d%%", verb, x.percent.Load())
 	if m.listWidth() > 0 {
 		text = fmt.Sprintf("%s %s %d%%", verb, m.cells.clip(filesText(x.files), m.width/4), x.percent.Load())

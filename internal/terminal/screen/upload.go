@@ -25,10 +25,12 @@ func (m *model) upload([]string) (tea.Cmd, error) {
 	if m.fileLimit == 0 && m.user != "" {
 		return nil, userError("File sharing is turned off on this server.")
 	}
+
 	paths, text := splitUpload(m.arguments())
 	if len(paths) > event.MaxFiles {
 		return nil, userError(fmt.Sprintf("You can send up to %d files at a time.", event.MaxFiles))
 	}
+
 	a := attachments{paths: paths}
 	for _, path := range paths {
 		file, err := m.describeFile(path)
@@ -37,6 +39,7 @@ func (m *model) upload([]string) (tea.Cmd, error) {
 		}
 		a.files = append(a.files, file)
 	}
+
 	if err := m.postWith(a, event.KindMessage, text, m.target.id); err != nil {
 		return nil, err
 	}
@@ -56,11 +59,13 @@ func splitUpload(args string) (paths []string, text string) {
 	if exists(expandHome(args)) { // spaces and quotes in a lone path need no protection
 		return []string{expandHome(args)}, ""
 	}
+
 	path, text := cutPath(args)
 	paths = []string{expandHome(path)}
 	if matches := glob(paths[0]); !exists(paths[0]) && len(matches) > 0 {
 		paths = matches
 	}
+
 	for {
 		text = strings.TrimSpace(text)
 		next, rest := cutPath(text)
@@ -106,6 +111,7 @@ func (m *model) startUpload(o *outgoing) {
 				done = append(done, file)
 			}
 		}
+
 		return func(m *model) tea.Cmd {
 			for _, file := range done {
 				o.Files = append(o.Files, file.ID)
@@ -113,6 +119,7 @@ func (m *model) startUpload(o *outgoing) {
 					o.draft.Files = append(o.draft.Files, file)
 				}
 			}
+
 			if err == nil {
 				err = m.send(o)
 			}
@@ -131,9 +138,11 @@ func (m *model) uploadFile(ctx context.Context, o *outgoing, i int, progress pro
 		return e2e.File{}, err
 	}
 	defer f.Close()
+
 	if o.Conv.IsEncrypted() {
 		return m.encryption.Upload(ctx, o.Conv, o.files[i], f, func(sent int64) { progress(i, sent) })
 	}
+
 	// The client takes a failed read for a failed connection, and would try again forever.
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)

@@ -57,6 +57,7 @@ func (m *model) View() tea.View {
 		Cursor:      cursor,
 		WindowTitle: "Parley",
 	}
+
 	if c := m.currentConversation(); c != nil {
 		v.WindowTitle = markedTitle(c.conv, m.title(c.conv)) + " - Parley"
 	}
@@ -75,6 +76,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 		}
 		return out[:max(m.height, 0)], nil
 	}
+
 	list, width, height := m.listWidth(), m.conversationWidth(), m.conversationHeight()
 	out := []string{m.cells.fit(m.header(width), width)}
 	if m.panel != nil {
@@ -82,6 +84,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 	} else {
 		out = append(out, m.conversationView(width, height)...)
 	}
+
 	for _, text := range m.hints(width) {
 		out = append(out, m.cells.fit(text, width))
 	}
@@ -89,6 +92,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 	for _, text := range strings.Split(m.input.View(), "\n") {
 		out = append(out, m.cells.fit(withoutFormats(text), width))
 	}
+
 	if list > 0 {
 		border := m.styles.dim.Render("│")
 		for i, text := range m.listView(list, len(out)) {
@@ -96,6 +100,7 @@ func (m *model) screen() ([]string, *tea.Cursor) {
 		}
 	}
 	out = append(out, m.status())
+
 	if (m.panel != nil && m.panel.kind != panelText) || !m.chosen.IsZero() {
 		return out, nil
 	}
@@ -115,6 +120,7 @@ func (m *model) header(width int) string {
 	if c == nil {
 		return " " + m.styles.strong.Render("Parley")
 	}
+
 	right := ""
 	switch r := m.chosenRow(); {
 	case r != nil:
@@ -129,6 +135,7 @@ func (m *model) header(width int) string {
 	case c.info != nil:
 		right = count(c.info.MemberCount, "member")
 	}
+
 	switch {
 	case c.info == nil:
 	case c.info.Archived:
@@ -142,6 +149,7 @@ func (m *model) header(width int) string {
 	if c.conv.IsEncrypted() {
 		right = strings.TrimSuffix("encrypted · "+right, " · ")
 	}
+
 	title := m.cells.clip(markedTitle(c.conv, m.title(c.conv)), width-1)
 	name := m.styles.strong.Render(title)
 	if c.info != nil && c.info.Topic != "" {
@@ -159,6 +167,7 @@ func (m *model) conversationView(width, height int) []string {
 		for _, l := range lines[top:min(top+height, len(lines))] {
 			out = append(out, l.text)
 		}
+
 		if above := height - len(out); above > 0 { // events are aligned to the bottom
 			text := ""
 			switch {
@@ -183,6 +192,7 @@ func (m *model) conversationView(width, height int) []string {
 			out = append(out, " "+m.styles.dim.Render(l))
 		}
 	}
+
 	for len(out) < height {
 		out = append(out, "")
 	}
@@ -207,6 +217,7 @@ func (m *model) hints(width int) []string {
 	case text == "":
 		return []string{m.hint(width)}
 	}
+
 	out := m.cells.wrapTo(text, width-1, max(min(maxHints, m.height-3-m.input.Height()), 1))
 	for i := range out {
 		out[i] = " " + style.Render(out[i])
@@ -266,5 +277,6 @@ func (m *model) hint(width int) string {
 			text = "Older messages · End to jump to latest"
 		}
 	}
+
 	return " " + m.styles.dim.Render(m.cells.clip(text, width-1))
 }

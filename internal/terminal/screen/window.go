@@ -27,15 +27,18 @@ func (c *conversation) trimAround(limit int) {
 	if len(c.events) <= limit {
 		return
 	}
+
 	at := slices.IndexFunc(c.events, func(e *event.Event) bool { return e.ID() == c.scroll.id })
 	keep := limit - limit/8
 	if at > len(c.events)/2 || !c.hasNewestPage || (c.isStalled && !c.window.isCut) { // a window has no holes
 		c.trim(keep)
 		return
 	}
+
 	gone := c.events[keep:]
 	c.forget(gone)
 	c.events = slices.Clone(c.events[:keep])
+
 	if !c.window.isCut {
 		c.window = eventWindow{isCut: true, upto: c.delivered, limit: limit / 2}
 	}
