@@ -28,6 +28,7 @@ func (c *Connections) Run(ctx context.Context, service Service) (*Result, error)
 	if c.Connections < 1 || c.Rate <= 0 {
 		return nil, fmt.Errorf("%d connections at %v per second: want both to be at least 1", c.Connections, c.Rate)
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	latency, begin := newLatencies(), time.Now()
@@ -37,10 +38,12 @@ func (c *Connections) Run(ctx context.Context, service Service) (*Result, error)
 		dialing errgroup.Group
 	)
 	defer closeAll(conns)
+
 	stop := tellProgress(c.Progress, func() Progress {
 		return Progress{Elapsed: time.Since(begin), Sent: open.Load(), Delivered: open.Load(), Second: latency.latest()}
 	})
 	defer stop()
+
 	err := callAtRate(ctx, begin, c.Rate, c.Connections, func(i int) error {
 		dialing.Go(func() (err error) {
 			conns[i], err = service.Connect(ctx, i, user(i), func([]byte) {}, func(err error) { cancel(err) })
@@ -48,6 +51,7 @@ func (c *Connections) Run(ctx context.Context, service Service) (*Result, error)
 				cancel(err)
 				return err
 			}
+
 			due := dueAt(begin, c.Rate, i)
 			latency.record(due.Sub(begin), time.Since(due))
 			open.Add(1)
@@ -58,6 +62,7 @@ func (c *Connections) Run(ctx context.Context, service Service) (*Result, error)
 	if err := errors.Join(err, dialing.Wait()); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err) // the first failure ends the others
 	}
+
 	if c.Hold > 0 {
 		select {
 		case <-time.After(c.Hold):
@@ -65,6 +70,7 @@ func (c *Connections) Run(ctx context.Context, service Service) (*Result, error)
 			return nil, context.Cause(ctx)
 		}
 	}
+
 	if c.Measured != nil {
 		c.Measured()
 	}
@@ -88,6 +94,7 @@ func tellProgress(tell func(Progress), get func() Progress) (stop func()) {
 	if tell == nil {
 		return func() {}
 	}
+
 	done := make(chan struct{})
 	var telling sync.WaitGroup
 	telling.Go(func() {
@@ -102,6 +109,7 @@ func tellProgress(tell func(Progress), get func() Progress) (stop func()) {
 			}
 		}
 	})
+
 	return func() {
 		close(done)
 		telling.Wait()

@@ -53,17 +53,20 @@ func (o *Event) Run(ctx context.Context, p *Parley) (*Result, error) {
 	if err := r.sending.Check(); err != nil {
 		return nil, err
 	}
+
 	conns := make([]Conn, o.Guests+1)
 	defer closeAll(conns)
 	if err := r.prepare(ctx, p, conns); err != nil {
 		return nil, errors.Join(context.Cause(ctx), err)
 	}
+
 	prose() // takes some time once
 	if o.Began != nil {
 		if err := o.Began(); err != nil {
 			return nil, err
 		}
 	}
+
 	begin := time.Now()
 	defer tellProgress(o.Progress, func() Progress {
 		return Progress{
@@ -73,9 +76,11 @@ func (o *Event) Run(ctx context.Context, p *Parley) (*Result, error) {
 			Second:    r.latency.latest(),
 		}
 	})()
+
 	if err := r.hold(ctx, begin); err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
+
 	if o.Measured != nil {
 		o.Measured()
 	}
@@ -131,6 +136,7 @@ func (r *eventRun) prepare(ctx context.Context, p *Parley, conns []Conn) error {
 	if err != nil {
 		return err
 	}
+
 	if r.host, err = p.dial(ctx, 0, "bench-host", r.receiveOwn, r.fail); err != nil {
 		return err
 	}
@@ -140,6 +146,7 @@ func (r *eventRun) prepare(ctx context.Context, p *Parley, conns []Conn) error {
 		return err
 	}
 	go r.host.read()
+
 	room, err := askFor[*wire.Conversation](ctx, r.host, &wire.Create{ID: 2, Kind: event.ConvRoom, Name: "event"})
 	if err != nil {
 		return err
@@ -173,6 +180,7 @@ func (r *eventRun) hold(ctx context.Context, begin time.Time) error {
 			return r.host.Send(r.room.String(), text)
 		})
 	})
+
 	due := begin.Add(r.Duration / 10)
 	retry.Sleep(runCtx, time.Until(due))
 	for i := range r.guests {
@@ -186,6 +194,7 @@ func (r *eventRun) hold(ctx context.Context, begin time.Time) error {
 			return err
 		})
 	}
+
 	if err := running.Wait(); err != nil {
 		return err
 	}
@@ -238,6 +247,7 @@ func (r *eventRun) checkDeliveries() error {
 	if want := r.sending.messages() - int(r.refused.Load()); len(r.accepted) != want {
 		return fmt.Errorf("the host received %d of its %d messages", len(r.accepted), want)
 	}
+
 	heads := make(map[string]struct{})
 	for i := range r.guests {
 		g := &r.guests[i]
@@ -247,6 +257,7 @@ func (r *eventRun) checkDeliveries() error {
 		}
 		heads[g.head.String()] = struct{}{}
 	}
+
 	r.joinEvents.Store(int64(len(heads))) // guests who are named in one event have joined at the same head
 	return nil
 }

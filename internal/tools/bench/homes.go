@@ -56,6 +56,7 @@ func (o *Homes) Run(ctx context.Context, service *Parley) (*Result, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	r := &homesRun{
@@ -69,9 +70,11 @@ func (o *Homes) Run(ctx context.Context, service *Parley) (*Result, error) {
 			u.Close()
 		}
 	}()
+
 	if err := r.connect(ctx, service); err != nil {
 		return nil, errors.Join(context.Cause(ctx), err)
 	}
+
 	if o.Began != nil {
 		o.Began()
 	}
@@ -81,12 +84,14 @@ func (o *Homes) Run(ctx context.Context, service *Parley) (*Result, error) {
 	if err := r.watch(ctx, over); err != nil {
 		return nil, err
 	}
+
 	if o.Measured != nil {
 		o.Measured()
 	}
 	if !retry.Sleep(ctx, duplicateTime) {
 		return nil, context.Cause(ctx)
 	}
+
 	return r.result(), nil
 }
 
@@ -94,6 +99,7 @@ func (o *Homes) Run(ctx context.Context, service *Parley) (*Result, error) {
 func (r *homesRun) connect(ctx context.Context, service *Parley) error {
 	ctx, cancel := context.WithTimeout(ctx, answerWithin)
 	defer cancel()
+
 	names := make([]string, r.Connections)
 	for i := range names {
 		names[i] = fmt.Sprint("bench-", i)
@@ -109,11 +115,13 @@ func (r *homesRun) connect(ctx context.Context, service *Parley) error {
 		}
 		u.Client, r.users = c, append(r.users, u)
 	}
+
 	for i, u := range r.users {
 		if _, err := u.Connected(ctx); err != nil {
 			return fmt.Errorf("sign in as %s: %w", names[i], err)
 		}
 	}
+
 	r.convs = make([]event.Conv, r.Connections/r.Members)
 	var creating errgroup.Group
 	for room := range r.convs {
@@ -172,6 +180,7 @@ func (r *homesRun) send(ctx context.Context) error {
 		} else if u.wasRelayed.Load() {
 			kind = r.after
 		}
+
 		r.sent.Add(1)
 		sending.Go(func() {
 			ctx, cancel := context.WithTimeout(ctx, answerWithin)
@@ -181,6 +190,7 @@ func (r *homesRun) send(ctx context.Context) error {
 				r.fail(fmt.Errorf("connection %d: message %d: %w", from, i, err))
 				return
 			}
+
 			due := dueAt(r.begin, r.Rate, i)
 			kind.record(due.Sub(r.begin), time.Since(due))
 			r.all.record(due.Sub(r.begin), time.Since(due))
@@ -199,6 +209,7 @@ func (r *homesRun) result() *Result {
 			}
 		}
 	}
+
 	return &Result{
 		Sent:      r.sent.Load(),
 		Delivered: r.delivered.Load(),

@@ -59,6 +59,7 @@ func (p *Parley) dial(
 	if err != nil {
 		return nil, err
 	}
+
 	d := websocket.Dialer{
 		ReadBufferSize:    4 << 10,
 		WriteBufferSize:   1 << 10,
@@ -70,6 +71,7 @@ func (p *Parley) dial(
 	if p.Binary {
 		d.Subprotocols = []string{wire.SubprotocolProto}
 	}
+
 	ws, response, err := d.DialContext(ctx, url, nil)
 	if response != nil && response.Body != nil {
 		_ = response.Body.Close()
@@ -77,12 +79,14 @@ func (p *Parley) dial(
 	if err != nil {
 		return nil, fmt.Errorf("connect %s to %s: %w", user, url, err)
 	}
+
 	// The default handler breaks the connection if this process pauses for a second.
 	ws.SetPingHandler(func(data string) error {
 		// After an error the next read fails.
 		_ = ws.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(answerWithin))
 		return nil
 	})
+
 	return &parleyConn{
 		user:      user,
 		token:     token,
@@ -162,6 +166,7 @@ func (c *parleyConn) signIn(cursors []wire.ConvCursor) (*wire.Welcome, error) {
 	if err := c.write(wire.AppendClient(nil, &hello)); err != nil {
 		return nil, err
 	}
+
 	msg, err := c.next()
 	for err == nil && bytes.HasPrefix(msg, isProgress) {
 		msg, err = c.next()
@@ -169,6 +174,7 @@ func (c *parleyConn) signIn(cursors []wire.ConvCursor) (*wire.Welcome, error) {
 	if err != nil {
 		return nil, fmt.Errorf("sign in as %s: %w", c.user, err)
 	}
+
 	switch f, err := wire.DecodeServer(msg); f := f.(type) {
 	case *wire.Welcome:
 		return f, nil

@@ -27,6 +27,7 @@ func (o *Resumes) Run(ctx context.Context, p *Parley) (*Result, error) {
 			"%v reconnects per second in rooms of %d members: want a positive rate and at least 2 members",
 			o.ResumeRate, o.Members)
 	}
+
 	r := &resuming{Parley: p, options: o, latency: newLatencies()}
 	rooms := o.Rooms
 	rooms.senders, rooms.whileSending, rooms.latest = 1, r.breakAll, r.latency.latest
@@ -34,6 +35,7 @@ func (o *Resumes) Run(ctx context.Context, p *Parley) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return &Result{
 		Sent:      r.latency.Total().Count,
 		Delivered: messages.Delivered,
@@ -67,11 +69,13 @@ func (r *resuming) Connect(
 	if err != nil {
 		return nil, err
 	}
+
 	c := &resumedConn{parleyConn: first, endpoint: endpoint}
 	if _, err := first.signIn(nil); err != nil {
 		return nil, err
 	}
 	go first.read()
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.conns == nil {
@@ -119,6 +123,7 @@ func (r *resuming) breakAll(ctx context.Context, begin time.Time) error {
 	if err != nil {
 		return err
 	}
+
 	return resuming.Wait()
 }
 
@@ -126,6 +131,7 @@ func (r *resuming) breakAll(ctx context.Context, begin time.Time) error {
 func (r *resuming) resume(ctx context.Context, c *resumedConn) error {
 	c.breaking.Lock()
 	defer c.breaking.Unlock()
+
 	old := c.parleyConn
 	_ = old.Close() // as if the network had ended it
 	select {
@@ -133,17 +139,20 @@ func (r *resuming) resume(ctx context.Context, c *resumedConn) error {
 	case <-ctx.Done():
 		return context.Cause(ctx)
 	}
+
 	next, err := r.dial(ctx, c.endpoint, old.user, old.receive, old.failed)
 	if err != nil {
 		return err
 	}
 	c.parleyConn, next.last = next, old.last
+
 	origin := string(old.last.origin)
 	cursor := wire.ConvCursor{Conv: c.room, Cursor: event.Cursor{}.With(origin, old.last.seq)}
 	welcome, err := next.signIn([]wire.ConvCursor{cursor})
 	if err != nil {
 		return err
 	}
+
 	caughtUp := make(chan struct{})
 	for _, conv := range welcome.Conversations {
 		if conv.ID == c.room {
@@ -152,6 +161,7 @@ func (r *resuming) resume(ctx context.Context, c *resumedConn) error {
 	}
 	next.checkCaughtUp()
 	go next.read()
+
 	select {
 	case <-caughtUp:
 		return nil

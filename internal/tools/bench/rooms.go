@@ -88,6 +88,7 @@ func (o *Rooms) Run(ctx context.Context, service Service) (*Result, error) {
 	if err := o.Check(); err != nil {
 		return nil, err
 	}
+
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	r := &roomsRun{
@@ -105,22 +106,26 @@ func (o *Rooms) Run(ctx context.Context, service Service) (*Result, error) {
 			r.pairs[i] = newLatencies()
 		}
 	}
+
 	defer closeAll(r.conns)
 	if err := r.connect(ctx, service); err != nil {
 		return nil, errors.Join(context.Cause(ctx), err)
 	}
+
 	if err := r.sendMessages(ctx); err != nil {
 		return nil, err
 	}
 	if o.Measured != nil {
 		o.Measured()
 	}
+
 	if !retry.Sleep(ctx, min(o.quiet(), duplicateTime)) {
 		return nil, context.Cause(ctx)
 	}
 	if err := r.compareOrder(); err != nil {
 		return nil, err
 	}
+
 	return r.result(), nil
 }
 
@@ -168,6 +173,7 @@ func (r *roomsRun) connect(ctx context.Context, service Service) error {
 	if err := connecting.Wait(); err != nil {
 		return err
 	}
+
 	for members := range slices.Chunk(r.conns, r.Members) {
 		room, err := service.CreateRoom(ctx, members)
 		if err != nil {
@@ -175,6 +181,7 @@ func (r *roomsRun) connect(ctx context.Context, service Service) error {
 		}
 		r.rooms = append(r.rooms, room)
 	}
+
 	return nil
 }
 
@@ -186,6 +193,7 @@ func (r *roomsRun) receive(conn int, text []byte) {
 		r.fail(err)
 		return
 	}
+
 	from := r.sender(i)
 	if from/r.Members != conn/r.Members {
 		r.fail(fmt.Errorf("connection %d: message %d belongs to another room", conn, i))
@@ -195,6 +203,7 @@ func (r *roomsRun) receive(conn int, text []byte) {
 		r.fail(fmt.Errorf("connection %d: %w", conn, err))
 		return
 	}
+
 	due := dueAt(r.begin, r.Rate, i)
 	r.all.record(due.Sub(r.begin), now.Sub(due))
 	if r.pairs != nil {
@@ -210,9 +219,11 @@ func (r *roomsRun) sendMessages(ctx context.Context) error {
 		r.Began()
 	}
 	r.begin = time.Now().Add(100 * time.Millisecond)
+
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var sending errgroup.Group
+
 	// Each sending goroutine has its own share of the connections, so that only one writes to a connection.
 	senders := min(runtime.GOMAXPROCS(0), r.Connections)
 	n := r.messages()
@@ -233,6 +244,7 @@ func (r *roomsRun) sendMessages(ctx context.Context) error {
 	if r.whileSending != nil {
 		sending.Go(func() error { return r.whileSending(ctx, r.begin) })
 	}
+
 	over := make(chan error, 1)
 	go func() { over <- sending.Wait() }()
 	return r.watch(ctx, over)
@@ -245,6 +257,7 @@ func (r *roomsRun) watch(ctx context.Context, over <-chan error) error {
 	tick, each := time.NewTicker(10*time.Millisecond), time.Now().Add(time.Second)
 	defer tick.Stop()
 	want, last, since := all, int64(-1), time.Now()
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -262,11 +275,13 @@ func (r *roomsRun) watch(ctx context.Context, over <-chan error) error {
 			if r.Refused != nil {
 				want = all - r.Refused()*int64(r.Members)
 			}
+
 			done := over == nil && delivered >= want
 			if r.Progress != nil && (done || now.After(each)) {
 				each = each.Add(time.Second)
 				r.Progress(r.progress(now))
 			}
+
 			switch {
 			case done:
 				return nil
@@ -307,6 +322,7 @@ func (r *roomsRun) result() *Result {
 		Lateness:  r.lateness.Total(),
 		Seconds:   r.all.Seconds(),
 	}
+
 	if r.Refused != nil {
 		res.Refused = r.Refused()
 	}
@@ -319,5 +335,6 @@ func (r *roomsRun) result() *Result {
 			})
 		}
 	}
+
 	return res
 }

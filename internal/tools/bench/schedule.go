@@ -20,10 +20,12 @@ func callSomeAtRate(
 	}
 	defer timer.close()
 	defer context.AfterFunc(ctx, timer.close)()
+
 	for i := range n {
 		if !isOwn(i) {
 			continue
 		}
+
 		if wait := time.Until(dueAt(begin, rate, i)); wait > 0 {
 			err = timer.sleep(wait)
 		}
@@ -33,6 +35,7 @@ func callSomeAtRate(
 		if err != nil {
 			return err
 		}
+
 		if err := f(i); err != nil {
 			return err
 		}

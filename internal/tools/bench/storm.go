@@ -36,6 +36,7 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 	if s.Connections < 1 || s.Rate <= 0 {
 		return nil, fmt.Errorf("%d connections at %v per second: want both to be at least 1", s.Connections, s.Rate)
 	}
+
 	conns := make([]Conn, s.Connections)
 	defer func() { closeAll(conns) }()
 	var connecting errgroup.Group
@@ -49,17 +50,20 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 	if err := errors.Join(err, connecting.Wait()); err != nil {
 		return nil, err
 	}
+
 	if s.Cut != nil {
 		if err := s.Cut(); err != nil {
 			return nil, err
 		}
 	}
+
 	latency, cut := newLatencies(), time.Now()
 	stop := tellProgress(s.Progress, func() Progress {
 		back := latency.Total()
 		return Progress{Elapsed: time.Since(cut), Sent: int64(s.Connections), Delivered: back.Count, Second: back}
 	})
 	defer stop()
+
 	var reconnecting errgroup.Group
 	for i := range conns {
 		reconnecting.Go(func() (err error) {
@@ -70,6 +74,7 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 			if conns[i], err = reconnect(ctx, service, i); err != nil {
 				return err
 			}
+
 			latency.record(time.Since(cut), time.Since(cut))
 			return nil
 		})
@@ -77,6 +82,7 @@ func (s *Storm) Run(ctx context.Context, service Service) (*Result, error) {
 	if err := reconnecting.Wait(); err != nil {
 		return nil, err
 	}
+
 	if s.Measured != nil {
 		s.Measured()
 	}
@@ -103,6 +109,7 @@ func keepConnecting(ctx context.Context, connect func() error) error {
 		if err == nil || attempt == maxAttempts {
 			return err
 		}
+
 		pause := time.Duration(attempt) * (minReconnect + rand.N(maxReconnect-minReconnect)) //nolint:gosec // not a secret
 		var refusal *wire.Error
 		if errors.As(err, &refusal) {
@@ -111,6 +118,7 @@ func keepConnecting(ctx context.Context, connect func() error) error {
 			}
 			pause = cmp.Or(time.Duration(refusal.RetryMS)*time.Millisecond, pause)
 		}
+
 		if !retry.Sleep(ctx, pause) {
 			return context.Cause(ctx)
 		}

@@ -39,6 +39,7 @@ func (t *preciseTimer) sleep(d time.Duration) error {
 			setErr = unix.TimerfdSettime(int(fd), 0, &unix.ItimerSpec{Value: unix.NsecToTimespec(d.Nanoseconds())}, nil)
 			return setErr != nil
 		}
+
 		var expirations [8]byte
 		_, err := unix.Read(int(fd), expirations[:])
 		return err == nil

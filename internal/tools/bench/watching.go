@@ -28,6 +28,7 @@ func (w *Watching) Prepare(ctx context.Context, connections int) error {
 		return fmt.Errorf("%d connections watching %d users: want 1 to %d users and a multiple of %d connections",
 			connections, w.Watched, wire.MaxUsers, size)
 	}
+
 	for first := 0; first < connections; first += size {
 		members := make([]Conn, size)
 		var dialing errgroup.Group
@@ -37,6 +38,7 @@ func (w *Watching) Prepare(ctx context.Context, connections int) error {
 				return err
 			})
 		}
+
 		err := dialing.Wait()
 		if err == nil {
 			_, err = w.CreateRoom(ctx, members)
@@ -60,6 +62,7 @@ func (w *Watching) Connect(
 	if _, err := c.signIn(nil); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
+
 	c.unknownStatuses, c.statusesKnown = make(map[string]struct{}, w.Watched), make(chan struct{})
 	first := connection - connection%(w.Watched+1)
 	var users []string
@@ -69,10 +72,12 @@ func (w *Watching) Connect(
 			users, c.unknownStatuses[other] = append(users, other), struct{}{}
 		}
 	}
+
 	go c.read()
 	if _, err := c.ask(ctx, &wire.Watch{ID: 2, Users: users}); err != nil {
 		return nil, errors.Join(err, c.Close())
 	}
+
 	select {
 	case <-c.statusesKnown:
 		return c, nil

@@ -81,6 +81,7 @@ func hasCode(err error, codes ...string) bool {
 func (w *world) newBelongings(ctx context.Context, owner string, home *region) (*belongings, error) {
 	ctx, cancel := context.WithTimeout(ctx, w.patience)
 	defer cancel()
+
 	next := w.regions[(slices.Index(w.regions, home)+1)%len(w.regions)] // the standby, if there is one
 	b := &belongings{owner: owner, home: home, away: next}
 	var readers []string
@@ -90,6 +91,7 @@ func (w *world) newBelongings(ctx context.Context, owner string, home *region) (
 			return nil, err
 		}
 	}
+
 	return b, w.asUser(ctx, owner, home, home, func(app *client.Client) error {
 		return persist(ctx, func() error {
 			room, err := app.Create(ctx, wire.Create{Kind: event.ConvRoom, Name: owner, Members: readers, Key: owner})
@@ -100,6 +102,7 @@ func (w *world) newBelongings(ctx context.Context, owner string, home *region) (
 			if err != nil {
 				return err
 			}
+
 			b.room, b.direct = room.ID, direct.ID
 			b.earlierLink, err = b.invite(ctx, app)
 			return err
@@ -113,6 +116,7 @@ func (b *belongings) change(ctx context.Context, w *world) error {
 	if !retry.Sleep(ctx, w.outage*3/4) {
 		return ctx.Err()
 	}
+
 	var devices errgroup.Group
 	use := func(at *region, steps ...func(context.Context, *client.Client) error) {
 		devices.Go(func() error {
@@ -126,6 +130,7 @@ func (b *belongings) change(ctx context.Context, w *world) error {
 			})
 		})
 	}
+
 	use(b.home, b.block, b.sendFile(0), b.addInvitation)
 	use(b.away, b.sendFile(1), b.leaveDirect, b.revokeEarlierLink)
 	return devices.Wait()
@@ -195,6 +200,7 @@ func (c *conversation) checkBelongings(ctx context.Context, w *world) {
 			return nil
 		})
 	}
+
 	for _, b := range c.belongings {
 		for _, r := range w.regions {
 			check("a file uploaded by "+b.owner+" in "+r.name, readerOf(r), r, b.checkFiles)
@@ -209,6 +215,7 @@ func (c *conversation) checkBelongings(ctx context.Context, w *world) {
 			check("an invitation from "+b.owner, b.owner+"-guest", b.away, b.checkInvitation)
 		}
 	}
+
 	_ = checks.Wait() // they report violations, not errors
 }
 
@@ -217,6 +224,7 @@ func (b *belongings) checkFiles(ctx context.Context, app *client.Client) error {
 		if f.id == "" {
 			continue
 		}
+
 		download, err := app.Download(ctx, b.room, f.id)
 		if err != nil {
 			return err
@@ -225,6 +233,7 @@ func (b *belongings) checkFiles(ctx context.Context, app *client.Client) error {
 		if err := errors.Join(err, download.Close()); err != nil {
 			return err
 		}
+
 		if !bytes.Equal(content, f.content) {
 			return fmt.Errorf("%s has different content", f.id)
 		}

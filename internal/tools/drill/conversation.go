@@ -92,12 +92,14 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 			}); err != nil {
 				return c, err
 			}
+
 			c.users, names = append(c.users, t), append(names, t.name)
 			if _, err := t.client.Connected(ctx); err != nil {
 				return c, fmt.Errorf("%s: %w", t.name, err)
 			}
 		}
 	}
+
 	for i := range roomCount {
 		room, err := c.users[i%len(c.users)].client.Create(ctx, wire.Create{
 			Kind:    event.ConvRoom,
@@ -108,6 +110,7 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 			return c, err
 		}
 		c.rooms = append(c.rooms, room.ID)
+
 		for _, t := range c.users {
 			for {
 				_, err := t.client.Info(ctx, room.ID)
@@ -120,6 +123,7 @@ func newConversation(ctx context.Context, w *world) (*conversation, error) {
 			}
 		}
 	}
+
 	return c, nil
 }
 
@@ -145,22 +149,26 @@ func (r *region) startingAt(n *node) *region {
 func (c *conversation) sendMessages(ctx context.Context, rate float64, random *rand.Rand) {
 	tick := time.NewTicker(time.Duration(float64(time.Second) / rate))
 	defer tick.Stop()
+
 	for {
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
 			return
 		}
+
 		t := c.users[random.IntN(len(c.users))]
 		number := len(c.messages) + 1 // only this goroutine appends to them
 		m := &message{
 			conv: c.rooms[random.IntN(len(c.rooms))], from: t, number: number, sentAt: time.Since(c.began),
 			receivedBy: make(map[string]receipt),
 		}
+
 		c.mu.Lock()
 		c.messages = append(c.messages, m)
 		c.byKey[t.name+" "+strconv.Itoa(number)] = m
 		c.mu.Unlock()
+
 		frame := wire.Send{Conv: m.conv, Kind: event.KindMessage, Text: strconv.Itoa(number)}
 		err := t.client.Post(frame, func(_ *wire.Sent, err error) {
 			if errors.Is(err, client.ErrClosed) {
@@ -191,12 +199,14 @@ func (c *conversation) received(t *user, e *event.Event) {
 		c.addViolation("%s received an unknown message %q", t.name, e.Text)
 		return
 	}
+
 	from := messageStream{e.Conv, e.From, e.Origin}
 	last := t.latest[from]
 	if number < last {
 		c.addViolation("%s received message %d from %s after message %d", t.name, number, e.From, last)
 	}
 	t.latest[from] = number
+
 	c.update(func() {
 		m := c.byKey[e.From+" "+e.Text]
 		switch {
@@ -233,6 +243,7 @@ func (c *conversation) waitFor(ctx context.Context, done func(*message) bool) bo
 	c.mu.Lock()
 	pending := c.messages[:len(c.messages):len(c.messages)]
 	c.mu.Unlock()
+
 	for {
 		c.mu.Lock()
 		for len(pending) > 0 && done(pending[0]) {
@@ -240,6 +251,7 @@ func (c *conversation) waitFor(ctx context.Context, done func(*message) bool) bo
 		}
 		changed := c.changed
 		c.mu.Unlock()
+
 		if len(pending) == 0 {
 			return true
 		}

@@ -149,16 +149,19 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 		return Outcome{}, err
 	}
 	o := Outcome{Fault: f.name, Where: at.name}
+
 	owned, err := w.newBelongings(ctx, fmt.Sprint("owner-", len(c.belongings)+1), at.regions[0])
 	if err != nil {
 		return o, err
 	}
 	c.belongings = append(c.belongings, owned)
+
 	local, err := w.newResident(ctx, owned, at.node)
 	if err != nil {
 		return o, err
 	}
 	defer local.app.Close()
+
 	start := time.Since(c.began)
 	visitCtx, endVisits := context.WithCancel(ctx)
 	defer endVisits()
@@ -170,12 +173,14 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 		o.Wait = longest.Seconds()
 		return err
 	})
+
 	if err := f.cause(ctx, w, at); err != nil {
 		endVisits()
 		_ = visits.Wait() // they were interrupted
 		return o, err
 	}
 	end := time.Since(c.began)
+
 	settling, cancel := context.WithTimeout(ctx, w.patience)
 	defer cancel()
 	defer context.AfterFunc(settling, endVisits)()
@@ -186,6 +191,7 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 	if err = cmp.Or(err, visits.Wait()); err != nil && ctx.Err() == nil {
 		c.addViolation("%s after fault %s at %s ended: %v", w.patience, f.name, at.name, err)
 	}
+
 	o.Start, o.End, o.Settled = start.Seconds(), end.Seconds(), time.Since(c.began).Seconds()
 	retry.Sleep(ctx, pause)
 	c.measureWaits(&o, at, start)
@@ -199,6 +205,7 @@ func (c *conversation) causeFault(ctx context.Context, w *world, f fault, random
 func (c *conversation) measureWaits(o *Outcome, at place, start time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	for _, m := range c.messages {
 		if m.sentAt < start {
 			continue
@@ -209,6 +216,7 @@ func (c *conversation) measureWaits(o *Outcome, at place, start time.Duration) {
 		} else {
 			o.WaitElsewhere = max(o.WaitElsewhere, wait)
 		}
+
 		arrivedAt := m.arrivedAt
 		if !m.isRefused && len(m.receivedBy) < len(c.users) {
 			arrivedAt = time.Since(c.began) // or later

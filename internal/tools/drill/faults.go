@@ -227,6 +227,7 @@ func chosen(cfg Config) (some []fault, skipped []error, _ error) {
 			return nil, nil, fmt.Errorf("%q: want one or more of %s", name, strings.Join(namesOf(faults), ", "))
 		}
 	}
+
 	for _, f := range faults {
 		named := slices.Contains(cfg.Faults, f.name)
 		if !named && len(cfg.Faults) > 0 {
@@ -241,6 +242,7 @@ func chosen(cfg Config) (some []fault, skipped []error, _ error) {
 			skipped = append(skipped, fmt.Errorf("%s: %w", f.name, err))
 		}
 	}
+
 	return some, skipped, nil
 }
 
@@ -358,11 +360,13 @@ func killAndRestart(ctx context.Context, outage time.Duration, nodes []*node, re
 		n.kill()
 	}
 	retry.Sleep(ctx, outage)
+
 	if repair != nil {
 		if err := repair(); err != nil {
 			return err
 		}
 	}
+
 	for _, n := range nodes {
 		if err := n.start(); err != nil {
 			return err

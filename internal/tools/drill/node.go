@@ -48,6 +48,7 @@ func (n *node) start() error {
 	if err != nil {
 		return err
 	}
+
 	p := localnode.Command(n.world.ctx, n.world.program, "serve", "--config", n.file(".yaml"), "--clock-steps")
 	if n.group != 0 {
 		p.SysProcAttr.Credential = &syscall.Credential{Gid: n.group}
@@ -61,6 +62,7 @@ func (n *node) start() error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("start %s: %w", n.Name, err), log.Close())
 	}
+
 	n.process, n.clockSteps, n.log = p, clockSteps, log
 	if len(n.world.regions) > maxEqualRegions {
 		_ = syscall.Setpriority(syscall.PRIO_PGRP, p.Process.Pid, nodeNiceness) // fails if it is nicer already
@@ -107,17 +109,20 @@ type status struct {
 func (n *node) status(ctx context.Context) (s status, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*time.Second)
 	defer cancel()
+
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, "http://"+n.Admin+"/status",
 		bytes.NewReader([]byte("{}")))
 	if err != nil {
 		return s, err
 	}
 	r.Header.Set("Content-Type", "application/json")
+
 	answer, err := http.DefaultClient.Do(r)
 	if err != nil {
 		return s, err
 	}
 	defer answer.Body.Close()
+
 	if answer.StatusCode != http.StatusOK {
 		return s, fmt.Errorf("%s: %s", n.Name, answer.Status)
 	}
@@ -145,6 +150,7 @@ func (r *region) check(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	if len(s.Nodes) < len(r.nodes) {
 		return fmt.Errorf("%s has %d nodes, want %d", r.name, len(s.Nodes), len(r.nodes))
 	}
@@ -153,6 +159,7 @@ func (r *region) check(ctx context.Context) error {
 			return fmt.Errorf("%s is not ready: %s", n.Name, n.Why)
 		}
 	}
+
 	for _, shard := range s.Shards {
 		if shard.Leader == "" {
 			return fmt.Errorf("%s: shard %d has no leader", r.name, shard.Number)
@@ -161,6 +168,7 @@ func (r *region) check(ctx context.Context) error {
 			return fmt.Errorf("%s: shard %d is not being written to the database: %s", r.name, shard.Number, b.Why)
 		}
 	}
+
 	for _, l := range s.Links {
 		if l.Why != "" {
 			return fmt.Errorf("%s: link to %s: %s", r.name, l.Region, l.Why)
@@ -176,10 +184,12 @@ func (r *region) leader(ctx context.Context) (*node, error) {
 		if err != nil {
 			continue
 		}
+
 		led := make(map[string]int)
 		for _, shard := range s.Shards {
 			led[shard.Leader]++
 		}
+
 		best := asked
 		for _, n := range r.nodes {
 			if led[n.Name] > led[best.Name] {

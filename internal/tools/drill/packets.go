@@ -27,9 +27,11 @@ func (w *world) setUpNetwork(ctx context.Context) error {
 	if !isSandboxed() {
 		return errors.New("these faults require a sandbox: call EnterSandbox first")
 	}
+
 	if err := runTool(ctx, "ip", "link", "set", "lo", "up"); err != nil {
 		return err
 	}
+
 	commands := []string{
 		"add table ip drill",
 		"add chain ip drill marks { type filter hook output priority 0; }",
@@ -41,6 +43,7 @@ func (w *world) setUpNetwork(ctx context.Context) error {
 		commands = append(commands,
 			fmt.Sprintf("add rule ip drill marks ct state new meta skgid %d ct mark set %[1]d", n.group))
 	}
+
 	return runTool(ctx, "nft", strings.Join(commands, "\n"))
 }
 

@@ -27,6 +27,7 @@ func (r *Report) WriteHTML(out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	line := func(value func(Second) float64) string {
 		var points strings.Builder
 		for i, s := range r.Seconds {
@@ -36,6 +37,7 @@ func (r *Report) WriteHTML(out io.Writer) error {
 		}
 		return points.String()
 	}
+
 	maximum := 1
 	for _, s := range r.Seconds {
 		maximum = max(maximum, s.Acknowledged)
@@ -44,6 +46,7 @@ func (r *Report) WriteHTML(out io.Writer) error {
 	for i, s := range r.Seconds {
 		fmt.Fprintf(&throughput, "%d,%.1f ", i, 20*(1-float64(s.Acknowledged)/float64(maximum)))
 	}
+
 	return t.Execute(out, chart{
 		Report:        r,
 		Width:         float64(max(1, len(r.Seconds))),

@@ -59,9 +59,11 @@ func losePower(ctx context.Context, w *world, r *region) error {
 	for _, n := range r.nodes {
 		n.signal(syscall.SIGSTOP) // so that none reacts to the failing disk
 	}
+
 	if err := shutDownFileSystem(r.dir); err != nil {
 		return fmt.Errorf("shut down the disk: %w", err)
 	}
+
 	return killAndRestart(ctx, w.outage, r.nodes, func() error {
 		if err := r.unmount(ctx); err != nil {
 			return err

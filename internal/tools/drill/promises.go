@@ -22,6 +22,7 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 		return m.isRefused || (m.isAnswered() && len(m.receivedBy) == len(c.users))
 	})
 	cancel()
+
 	c.mu.Lock()
 	missing := 0
 	for _, m := range c.messages {
@@ -39,8 +40,10 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 		c.violations = append(c.violations, fmt.Sprintf("lost: %d more", missing-maxListed))
 	}
 	c.mu.Unlock()
+
 	c.checkHomes(ctx, w)
 	c.checkBelongings(ctx, w)
+
 	for i, room := range c.rooms {
 		var first []string
 		for _, r := range w.regions {
@@ -49,6 +52,7 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 				c.addViolation("room %d cannot be read in %s: %v", i+1, r.name, err)
 				continue
 			}
+
 			if first == nil {
 				first = history
 				c.checkHistory(i, room, history)
@@ -67,6 +71,7 @@ func (c *conversation) checkPromises(ctx context.Context, w *world) {
 func (c *conversation) checkHistory(number int, room event.Conv, history []string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	at := make(map[string]int, len(history))
 	for i, entry := range history {
 		if _, twice := at[entry]; twice {
@@ -75,17 +80,20 @@ func (c *conversation) checkHistory(number int, room event.Conv, history []strin
 		}
 		at[entry] = i
 	}
+
 	last := make(map[*user]int)
 	missing := 0
 	for _, m := range c.messages {
 		if m.conv != room || !m.isAcknowledged() {
 			continue
 		}
+
 		i, found := at[m.from.name+" "+strconv.Itoa(m.number)]
 		if !found {
 			missing++
 			continue
 		}
+
 		if before, ok := last[m.from]; ok && i < before {
 			c.violations = append(c.violations, fmt.Sprintf(
 				"out of order: the history of room %d has message %d from %s before an earlier one",
@@ -93,6 +101,7 @@ func (c *conversation) checkHistory(number int, room event.Conv, history []strin
 		}
 		last[m.from] = i
 	}
+
 	if missing > 0 {
 		c.violations = append(c.violations, fmt.Sprintf(
 			"lost: the history of room %d is missing %d acknowledged messages", number+1, missing))
@@ -103,23 +112,27 @@ func (c *conversation) checkHistory(number int, room event.Conv, history []strin
 func (w *world) history(ctx context.Context, r *region, users []*user, room event.Conv) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+
 	local := users[slices.IndexFunc(users, func(t *user) bool { return t.region == r.name })]
 	reader, err := w.connect(local.name, r.name, []*region{r}, false, client.Handlers{})
 	if err != nil {
 		return nil, err
 	}
 	defer reader.Close()
+
 	var all []string
 	for before := (event.ID{}); ; {
 		page, err := readPage(ctx, reader, wire.History{Conv: room, Before: before})
 		if err != nil {
 			return nil, err
 		}
+
 		for _, e := range slices.Backward(page.Events) {
 			if e.Kind == event.KindMessage {
 				all = append(all, e.From+" "+e.Text)
 			}
 		}
+
 		if !page.More || len(page.Events) == 0 {
 			slices.Reverse(all)
 			return all, nil

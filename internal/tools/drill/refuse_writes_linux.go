@@ -14,6 +14,7 @@ func refuseWrites(ctx context.Context, n *node) error {
 	if n.group == 0 {
 		return limitFileSize(ctx, n)
 	}
+
 	// Without CAP_SYS_RESOURCE, even root may change the limits only of processes in its own group.
 	result := make(chan error)
 	go func() {

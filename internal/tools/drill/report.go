@@ -68,16 +68,19 @@ type Second struct {
 func (r *Report) complete(c *conversation) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	secondOf := func(at time.Duration) *Second {
 		for len(r.Seconds) <= int(at/time.Second) {
 			r.Seconds = append(r.Seconds, Second{})
 		}
 		return &r.Seconds[at/time.Second]
 	}
+
 	for _, m := range c.messages {
 		if m.isAcknowledged() {
 			secondOf(m.answeredAt).Acknowledged++
 		}
+
 		s := secondOf(m.sentAt)
 		s.Messages++
 		if m.isAcknowledged() {
@@ -87,5 +90,6 @@ func (r *Report) complete(c *conversation) {
 		r.Deliveries += len(m.receivedBy)
 		s.Arrived = max(s.Arrived, (m.arrivedAt - m.sentAt).Seconds())
 	}
+
 	r.Violations = append([]string{}, c.violations...)
 }

@@ -28,6 +28,7 @@ func EnterSandbox(cfg Config) error {
 	if err != nil || !needSandbox(kinds) || isSandboxed() {
 		return err
 	}
+
 	runtime.LockOSThread() // namespaces belong to a thread, and exec keeps the calling thread's namespaces
 	if err := unix.Unshare(namespaces); err != nil {
 		return fmt.Errorf("create namespaces: %w", err)
@@ -35,6 +36,7 @@ func EnterSandbox(cfg Config) error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
 		return fmt.Errorf("make mounts private: %w", err)
 	}
+
 	namespace, err := os.Readlink(ownNamespace)
 	if err != nil {
 		return err
@@ -42,6 +44,7 @@ func EnterSandbox(cfg Config) error {
 	if err := os.Setenv(sandboxVariable, namespace); err != nil {
 		return err
 	}
+
 	return unix.Exec(cfg.Program, os.Args, os.Environ())
 }
 

@@ -30,6 +30,7 @@ func (w *world) connect(
 	if err != nil {
 		return nil, err
 	}
+
 	log := w.log.With("user", user)
 	onState := handlers.State
 	handlers.State = func(s client.State) {
@@ -40,6 +41,7 @@ func (w *world) connect(
 			log.Info("connected", "url", s.URL, "region", s.Welcome.Region, "home", s.Welcome.Home)
 		}
 	}
+
 	cfg := client.Config{Token: client.StaticToken(token), Roam: roam, Handlers: handlers, Logger: log}
 	for _, r := range regions {
 		for _, n := range r.nodes {
@@ -112,6 +114,7 @@ func readPage(ctx context.Context, app *client.Client, q wire.History) (*wire.Pa
 func (c *conversation) checkHomes(ctx context.Context, w *world) {
 	ctx, cancel := context.WithTimeout(ctx, w.patience)
 	defer cancel()
+
 	var asking errgroup.Group
 	asking.SetLimit(10)
 	for _, u := range c.newUsers {
@@ -128,6 +131,7 @@ func (c *conversation) checkHomes(ctx context.Context, w *world) {
 					c.addViolation("%s cannot sign in to %s: %v", u.name, r.name, err)
 					continue
 				}
+
 				if home == "" {
 					home = welcome.Home
 				}
@@ -139,6 +143,7 @@ func (c *conversation) checkHomes(ctx context.Context, w *world) {
 			return nil
 		})
 	}
+
 	if err := asking.Wait(); err != nil {
 		c.addViolation("cannot compare home regions: %v", err)
 	}

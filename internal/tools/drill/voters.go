@@ -76,9 +76,11 @@ func (r *region) moveShards(ctx context.Context, change admin.VotersChange, vote
 	for i, n := range voters {
 		names[i] = n.Name
 	}
+
 	if err := r.awaitVoters(ctx, change, func(admin.Voters) error { return nil }); err != nil {
 		return err
 	}
+
 	if victim != nil {
 		if err := r.awaitVoters(ctx, admin.VotersChange{}, r.checkMoving); err != nil {
 			return err
@@ -88,6 +90,7 @@ func (r *region) moveShards(ctx context.Context, change admin.VotersChange, vote
 			return err
 		}
 	}
+
 	return r.awaitVoters(ctx, admin.VotersChange{}, func(shards admin.Voters) error {
 		return spread.CheckReplicas(shards, names, len(r.nodes))
 	})

@@ -70,6 +70,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	secret := make([]byte, 32)
 	_, _ = rand.Read(secret) // never fails
 	w := &world{
@@ -81,6 +82,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 		patience: 2 * time.Minute,
 	}
 	w.ctx, w.cancel = context.WithCancel(ctx)
+
 	if err := os.WriteFile(filepath.Join(dir, "secret"), w.secret, 0o600); err != nil {
 		return w, err
 	}
@@ -88,6 +90,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 		return w, err
 	}
 	w.log = slog.New(slog.NewTextHandler(w.logFile, nil))
+
 	var nodeNames []string
 	for _, name := range names {
 		for i := range cfg.Nodes {
@@ -98,6 +101,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 	if err != nil {
 		return w, err
 	}
+
 	for _, name := range names {
 		r := &region{name: name, dir: filepath.Join(dir, name)}
 		for _, n := range nodes[:cfg.Nodes] {
@@ -106,9 +110,11 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 		nodes = nodes[cfg.Nodes:]
 		w.regions = append(w.regions, r)
 	}
+
 	if err := w.prepareFaults(ctx, cfg, nodes[0]); err != nil {
 		return w, err
 	}
+
 	for i, r := range w.regions {
 		if cfg.Standby {
 			r.standby = names[(i+1)%len(names)]
@@ -123,6 +129,7 @@ func newWorld(ctx context.Context, cfg Config, dir string) (*world, error) {
 			}
 		}
 	}
+
 	return w, nil
 }
 
@@ -133,6 +140,7 @@ func (w *world) prepareFaults(ctx context.Context, cfg Config, spare localnode.N
 	if err != nil {
 		return err
 	}
+
 	if r := w.regions[0]; slices.ContainsFunc(kinds, func(f fault) bool { return f.movesShards }) {
 		r.spare = &node{world: w, Node: spare, dataDir: filepath.Join(r.dir, spare.Name)}
 	}
@@ -141,6 +149,7 @@ func (w *world) prepareFaults(ctx context.Context, cfg Config, spare localnode.N
 			return err
 		}
 	}
+
 	for _, r := range w.regions {
 		if err := os.Mkdir(r.dir, 0o700); err != nil {
 			return err
@@ -154,6 +163,7 @@ func (w *world) prepareFaults(ctx context.Context, cfg Config, spare localnode.N
 			return err
 		}
 	}
+
 	if includes(kinds, "database") {
 		return w.startDatabases(ctx)
 	}
@@ -188,6 +198,7 @@ func (w *world) linksOf(from *region) (map[string][]string, error) {
 		if to == from {
 			continue
 		}
+
 		for _, n := range to.nodes {
 			// The network recognises a region by its listeners, so the last step is a connection of its own.
 			arrival, err := w.forward(w.wan.Region(to.name), transport.TCP(), n.Peer)
@@ -201,6 +212,7 @@ func (w *world) linksOf(from *region) (map[string][]string, error) {
 			links[to.name] = append(links[to.name], departure)
 		}
 	}
+
 	return links, nil
 }
 
@@ -212,12 +224,14 @@ func (w *world) forward(in, out transport.Network, to string) (string, error) {
 		return "", err
 	}
 	w.listeners = append(w.listeners, l)
+
 	w.forwarding.Go(func() {
 		for {
 			client, err := l.Accept()
 			if err != nil {
 				return // closed
 			}
+
 			w.forwarding.Go(func() {
 				defer client.Close()
 				server, err := out.Dial(w.ctx, to)
@@ -225,6 +239,7 @@ func (w *world) forward(in, out transport.Network, to string) (string, error) {
 					return
 				}
 				defer context.AfterFunc(w.ctx, func() { _ = client.Close() })()
+
 				done := make(chan struct{})
 				go func() {
 					_, _ = io.Copy(server, client)
@@ -237,6 +252,7 @@ func (w *world) forward(in, out transport.Network, to string) (string, error) {
 			})
 		}
 	})
+
 	return l.Addr().String(), nil
 }
 
@@ -276,6 +292,7 @@ func (w *world) close() error {
 		}
 	}
 	w.cancel()
+
 	var errs []error
 	for _, l := range w.listeners {
 		errs = append(errs, l.Close())
@@ -286,6 +303,7 @@ func (w *world) close() error {
 			errs = append(errs, r.database.Remove())
 		}
 	}
+
 	errs = append(errs, w.wan.Close())
 	w.forwarding.Wait()
 	if w.logFile != nil {
@@ -300,6 +318,7 @@ func (n *node) config(r *region, links map[string][]string) []byte {
 	for i, other := range r.nodes {
 		all[i] = other.Node
 	}
+
 	settings := n.Settings(r.name, n.dataDir, filepath.Join(n.world.dir, "secret"), all)
 	settings["links"] = links
 	settings["files"] = map[string]any{"to": r.fileStorage()}
@@ -314,6 +333,7 @@ func (n *node) config(r *region, links map[string][]string) []byte {
 		localnode.LogSettings(settings)["keep"] = "1m"
 		settings["store"] = map[string]any{"url": r.databaseURL}
 	}
+
 	text, err := yaml.Marshal(settings)
 	if err != nil {
 		panic(err) // the configuration is valid

@@ -46,11 +46,13 @@ func FreeAddresses(ctx context.Context, n int) ([]string, error) {
 		if err := l.Close(); err != nil {
 			return nil, err
 		}
+
 		addrs = append(addrs, addr)
 		if len(addrs) == n {
 			return addrs, nil
 		}
 	}
+
 	return nil, errors.New("no free ports on 127.0.0.1")
 }
 
@@ -63,9 +65,11 @@ func (n Node) Settings(region, dataDir, secretFile string, nodes []Node) map[str
 		"edge": m{"listen": n.Edge}, "admin": m{"listen": n.Admin}, "peer": m{"listen": n.Peer},
 		"auth": m{"keys": []m{{"secret_file": secretFile}}},
 	}
+
 	if len(nodes) < 2 {
 		return settings
 	}
+
 	var voters, others []string
 	for _, other := range nodes {
 		voters = append(voters, other.Name)

@@ -48,6 +48,7 @@ func New(ctx context.Context) (*Server, error) {
 			return nil, errors.Join(err, s.Remove())
 		}
 	}
+
 	out, err := s.Command("initdb", "--pgdata", "data", "--username", "parley", "--auth", "trust", "--encoding", "UTF8",
 		"--locale", "C", "--no-sync").CombinedOutput()
 	if err != nil {
@@ -58,6 +59,7 @@ func New(ctx context.Context) (*Server, error) {
 	if err != nil {
 		return nil, errors.Join(err, s.Remove())
 	}
+
 	return s, nil
 }
 
@@ -111,6 +113,7 @@ func (s *Server) Start(ctx context.Context) error {
 		return err
 	}
 	s.process = process
+
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	for {

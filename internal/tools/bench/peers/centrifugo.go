@@ -25,10 +25,12 @@ func (c centrifugo) run(ctx context.Context, l load) (f *figures, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, s.stop()) }()
+
 	ports, err := freePorts(ctx, 2)
 	if err != nil {
 		return nil, err
 	}
+
 	type m = map[string]any
 	engine := m{"type": "memory"}
 	if c.redis {
@@ -39,6 +41,7 @@ func (c centrifugo) run(ctx context.Context, l load) (f *figures, err error) {
 			return nil, err
 		}
 	}
+
 	config, err := json.Marshal(m{
 		"http_server": m{"address": "127.0.0.1", "port": strconv.Itoa(ports[0])},
 		// The clients here do not answer pings.
@@ -54,6 +57,7 @@ func (c centrifugo) run(ctx context.Context, l load) (f *figures, err error) {
 	if err := os.WriteFile(file, config, 0o600); err != nil {
 		return nil, err
 	}
+
 	if err := s.start(ctx, local(ports[0]), "centrifugo", "-c", file); err != nil {
 		return nil, err
 	}
@@ -83,6 +87,7 @@ func (url centrifugoClients) Connect(
 	if err != nil {
 		return nil, err
 	}
+
 	c := &centrifugoConn{ws: ws, receive: receive, failed: failed, joined: make(chan struct{}, 1)}
 	if err := ws.WriteMessage(websocket.TextMessage, []byte(`{"id":1,"connect":{}}`)); err != nil {
 		return nil, err
@@ -90,6 +95,7 @@ func (url centrifugoClients) Connect(
 	if _, msg, err := ws.ReadMessage(); err != nil || !bytes.Contains(msg, []byte(`"connect"`)) {
 		return nil, fmt.Errorf("connect to Centrifugo: %s (%w)", msg, err)
 	}
+
 	go c.read()
 	return c, nil
 }
@@ -105,6 +111,7 @@ func (c *centrifugoConn) read() {
 			}
 			return
 		}
+
 		for msg := range bytes.SplitSeq(batch, []byte("\n")) {
 			switch {
 			case bytes.HasPrefix(msg, []byte(`{"push"`)):

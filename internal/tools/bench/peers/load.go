@@ -61,6 +61,7 @@ func (p parleySystem) run(ctx context.Context, l load) (*figures, error) {
 	if l.members > 0 {
 		args = append(args, "--members", strconv.Itoa(l.members), "--payload", strconv.Itoa(payload))
 	}
+
 	out, err := exec.CommandContext(ctx, p.program, args...).Output() //nolint:gosec // the user names it
 	if ended := (*exec.ExitError)(nil); errors.As(err, &ended) {
 		return nil, fmt.Errorf("%w: %s", err, ended.Stderr)
@@ -68,6 +69,7 @@ func (p parleySystem) run(ctx context.Context, l load) (*figures, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var f figures
 	if err := json.Unmarshal(out, &f); err != nil {
 		return nil, err
@@ -85,6 +87,7 @@ func measure(ctx context.Context, l load, service bench.Service, s *servers) (*f
 	)
 	began := func() { before, beforeErr = s.usage() }
 	measured := func() { after, afterErr = s.usage() }
+
 	if l.members > 0 {
 		rooms := &bench.Rooms{
 			Connections: l.connections,
@@ -108,6 +111,7 @@ func measure(ctx context.Context, l load, service bench.Service, s *servers) (*f
 	if err := errors.Join(err, beforeErr, afterErr); err != nil {
 		return nil, err
 	}
+
 	f := &figures{Result: *result}
 	f.Server.CPUSeconds, f.Server.ResidentBytes = (after.cpu - before.cpu).Seconds(), after.resident
 	return f, nil

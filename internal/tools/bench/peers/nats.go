@@ -22,6 +22,7 @@ func runNATS(ctx context.Context, l load) (f *figures, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, s.stop()) }()
+
 	ports, err := freePorts(ctx, 9)
 	if err != nil {
 		return nil, err
@@ -30,6 +31,7 @@ func runNATS(ctx context.Context, l load) (f *figures, err error) {
 	for i := range 3 {
 		urls, routes = append(urls, "ws://"+local(ports[6+i])), append(routes, "nats://"+local(ports[3+i]))
 	}
+
 	for i := range 3 {
 		config := fmt.Sprintf(`
 server_name: n%d
@@ -39,6 +41,7 @@ cluster: { name: load, listen: "%s", routes: ["%s"] }
 websocket: { listen: "%s", no_tls: true }
 `, i, local(ports[i]), filepath.Join(s.dir, fmt.Sprint("data-", i)), local(ports[3+i]), strings.Join(routes, `", "`),
 			local(ports[6+i]))
+
 		file := filepath.Join(s.dir, fmt.Sprint(i, ".conf"))
 		if err := os.WriteFile(file, []byte(config), 0o600); err != nil {
 			return nil, err
@@ -47,10 +50,12 @@ websocket: { listen: "%s", no_tls: true }
 			return nil, err
 		}
 	}
+
 	n := &natsClients{urls: urls}
 	if err := n.createStream(ctx); err != nil {
 		return nil, err
 	}
+
 	return measure(ctx, l, n, s)
 }
 
@@ -66,10 +71,12 @@ func (n *natsClients) createStream(ctx context.Context) error {
 		return err
 	}
 	defer conn.Close()
+
 	stream, err := conn.JetStream()
 	if err != nil {
 		return err
 	}
+
 	for { // until the servers have a leader
 		_, err := stream.AddStream(&nats.StreamConfig{
 			Name:     "rooms",
@@ -80,6 +87,7 @@ func (n *natsClients) createStream(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
+
 		select {
 		case <-time.After(200 * time.Millisecond):
 		case <-ctx.Done():

@@ -33,24 +33,28 @@ func (s *servers) start(ctx context.Context, addr, program string, args ...strin
 	if err != nil {
 		return err
 	}
-	defer func() { _ = log.Close() }()                // the process has its own
+	defer func() { _ = log.Close() }() // the process has its own
+
 	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // this program chooses it
 	cmd.Stdout, cmd.Stderr, cmd.Dir = log, log, s.dir
 	if err := cmd.Start(); err != nil {
 		return err
 	}
 	s.running = append(s.running, cmd)
+
 	for range 600 {
 		conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", addr)
 		if err == nil {
 			return conn.Close()
 		}
+
 		select {
 		case <-time.After(50 * time.Millisecond):
 		case <-ctx.Done():
 			return ctx.Err()
 		}
 	}
+
 	said, _ := os.ReadFile(log.Name())
 	return fmt.Errorf("%s is not listening on %s: %s", program, addr, said)
 }

@@ -22,6 +22,7 @@ func (t table) add(l load, systems []system, runs map[string][]*figures) {
 		if len(runs[s.name]) == 0 {
 			continue
 		}
+
 		own := summarize(runs[s.name])
 		if own == nil {
 			fmt.Fprintf(t.w, "%v\t%s\tfailed\t\t\t\t\t\t\t\n", l, s.name)
@@ -29,6 +30,7 @@ func (t table) add(l load, systems []system, runs map[string][]*figures) {
 		}
 		fmt.Fprintf(t.w, "%v\t%s\t%.2f ms\t%.2f ms\t%.1f µs\t%.0f MB\t",
 			l, s.name, own.p50, own.p99, own.cpu, own.memory/1e6)
+
 		base := summarize(runs["parley"])
 		if s.nodes == 3 {
 			base = summarize(runs["parley-3"])
@@ -51,6 +53,7 @@ func summarize(rounds []*figures) *summary {
 	if len(rounds) == 0 || slices.Contains(rounds, nil) {
 		return nil
 	}
+
 	median := func(of func(*figures) float64) float64 {
 		values := make([]float64, len(rounds))
 		for i, f := range rounds {
@@ -59,6 +62,7 @@ func summarize(rounds []*figures) *summary {
 		slices.Sort(values)
 		return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
 	}
+
 	return &summary{
 		p50:    median(func(f *figures) float64 { return f.Latency.P50 }),
 		p99:    median(func(f *figures) float64 { return f.Latency.P99 }),

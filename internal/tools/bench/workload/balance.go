@@ -44,6 +44,7 @@ func waitForBalance(ctx context.Context, node *admin.Client) error {
 func waitForPlacement(ctx context.Context, node *admin.Client, voters []string, cfg *Config) error {
 	ctx, cancel := context.WithTimeout(ctx, balanceTimeout+time.Duration(cfg.Shards*cfg.Replicas)*moveTimeout)
 	defer cancel()
+
 	var last admin.Voters
 	for since := time.Now(); ; {
 		shards, err := node.Voters(ctx, admin.VotersChange{})
@@ -53,6 +54,7 @@ func waitForPlacement(ctx context.Context, node *admin.Client, voters []string, 
 		} else if time.Since(since) >= settleTime {
 			return nil
 		}
+
 		if !retry.Sleep(ctx, balancePollInterval) {
 			return fmt.Errorf("wait for the shards to spread: %w", errors.Join(err, ctx.Err()))
 		}

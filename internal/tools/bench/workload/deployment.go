@@ -253,11 +253,13 @@ func checkSettled(s *admin.Status) error {
 			return fmt.Errorf("database of shard %d: %s", shard.Number, shard.Backlog.Why)
 		}
 	}
+
 	if e := s.Encryption; e != nil && e.Primary == keyring.Plaintext {
 		return fmt.Errorf("the encryption key is pending: %s", e.Waiting)
 	}
 	if p := s.Standby; p != nil && p.Prepared < p.Users {
 		return fmt.Errorf("the standby has %d of %d users", p.Prepared, p.Users)
 	}
+
 	return checkBalance(s.Shards)
 }

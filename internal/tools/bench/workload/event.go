@@ -21,6 +21,7 @@ const quietMembers, quietRate = "10", "20"
 func (r *run) event(ctx context.Context) (*bench.Result, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	var waitForQuiet func() (*bench.Result, error)
 	load := &bench.Event{
 		Guests:   r.Connections,
@@ -35,6 +36,7 @@ func (r *run) event(ctx context.Context) (*bench.Result, error) {
 			return err
 		},
 	}
+
 	result, err := load.Run(ctx, r.service)
 	if err != nil {
 		cancel()
@@ -43,6 +45,7 @@ func (r *run) event(ctx context.Context) (*bench.Result, error) {
 		}
 		return nil, err
 	}
+
 	quiet, err := waitForQuiet()
 	if err != nil {
 		return nil, err
@@ -59,6 +62,7 @@ func (r *run) startQuietRoom(ctx context.Context) (wait func() (*bench.Result, e
 	if err != nil {
 		return nil, err
 	}
+
 	p := localnode.Command(ctx, binary, "bench", "rooms", "--json", "-",
 		"--url", r.URLs[0], "--secret-file", r.SecretFile,
 		"--connections", quietMembers, "--members", quietMembers,
@@ -72,6 +76,7 @@ func (r *run) startQuietRoom(ctx context.Context) (wait func() (*bench.Result, e
 	if err := p.Start(); err != nil {
 		return nil, err
 	}
+
 	progress := bufio.NewReader(stderr)
 	first, _ := progress.ReadString('\n') // if the process has failed, wait reports that
 	output := make(chan string, 1)
@@ -79,6 +84,7 @@ func (r *run) startQuietRoom(ctx context.Context) (wait func() (*bench.Result, e
 		rest, _ := io.ReadAll(progress)
 		output <- strings.TrimSpace(first + string(rest))
 	}()
+
 	return func() (*bench.Result, error) {
 		lines := <-output
 		if err := p.Wait(); err != nil {

@@ -136,6 +136,7 @@ func (b *localNodes) startRegions(ctx context.Context, cfg *Config) error {
 		return err
 	}
 	b.running, b.pids = []*exec.Cmd{p}, []int{p.Process.Pid}
+
 	data, err := os.ReadFile(file)
 	if err != nil {
 		return err
@@ -144,6 +145,7 @@ func (b *localNodes) startRegions(ctx context.Context, cfg *Config) error {
 	if err := json.Unmarshal(data, &started); err != nil {
 		return err
 	}
+
 	for _, r := range started.Regions {
 		b.urls, b.regions = append(b.urls, r.Nodes[0].URL), append(b.regions, r.Name)
 	}
@@ -159,12 +161,14 @@ func nodeConfig(cfg *Config, n localnode.Node, nodes []localnode.Node, secretFil
 	settings["search"] = cfg.Search
 	log := localnode.LogSettings(settings)
 	log["shards"], log["replicas"] = cfg.Shards, cfg.Replicas
+
 	settings["limits"] = map[string]any{
 		"sends_per_second": unlimited, "send_burst": unlimited,
 		"changes_per_second": unlimited, "change_burst": unlimited,
 		"requests_per_second": unlimited, "request_burst": unlimited,
 		"reconnects_per_second": cmp.Or(cfg.Reconnects, unlimited), "queue_delay": cfg.QueueDelay.String(),
 	}
+
 	text, err := yaml.Marshal(settings)
 	if err != nil {
 		panic(err) // the configuration is valid

@@ -70,6 +70,7 @@ func (r *Report) WriteTable(out io.Writer) error {
 		fmt.Fprintf(w, "%s\t%d\t%.2f ms\t%.2f ms\t%.2f ms\t%.2f ms\t%.2f ms\t\n",
 			name, q.Count, q.P50, q.P90, q.P99, q.P999, q.Max)
 	}
+
 	row(r.Workload, r.Latency)
 	pairs := r.Pairs
 	if len(pairs) > maxPairRows {
@@ -79,6 +80,7 @@ func (r *Report) WriteTable(out io.Writer) error {
 	for _, p := range pairs {
 		row(p.From+" to "+p.To, p.Latency)
 	}
+
 	if r.Event != nil {
 		row("quiet room", r.Event.Quiet)
 		row("joins", r.Event.Joins)
@@ -97,6 +99,7 @@ func (r *Report) WriteTable(out io.Writer) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
+
 	if len(pairs) < len(r.Pairs) {
 		fmt.Fprintf(out, "\nThese are the slowest %d of %d pairs of regions. --json has all.\n",
 			len(pairs), len(r.Pairs))
@@ -112,6 +115,7 @@ func (r *Report) WriteTable(out io.Writer) error {
 		fmt.Fprintf(out, "\nRejected: %d of %d messages (%.0f%%)\n",
 			r.Refused, r.Sent, 100*float64(r.Refused)/float64(r.Sent))
 	}
+
 	if s := r.Server; s != nil {
 		fmt.Fprintf(out, "\nServer: %.1f s of CPU time, %.2f cores, %d MB of memory",
 			s.CPUSeconds, s.Cores, s.ResidentBytes>>20)
@@ -132,12 +136,14 @@ func (r *Report) WriteTable(out io.Writer) error {
 				s.BusiestCPUSeconds, s.BusiestDiskBytes>>20)
 		}
 	}
+
 	if r.Deployment != nil {
 		fmt.Fprintln(out)
 		for _, f := range r.Deployment.Figures() {
 			fmt.Fprintf(out, "%10.2f  %s\n", f.Value, f.Name)
 		}
 	}
+
 	if r.Server != nil && r.Conversations > 0 {
 		return writeNodes(out, r.Server.Nodes)
 	}
@@ -164,10 +170,12 @@ func (r *Report) WriteHTML(out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	var table strings.Builder
 	if err := r.WriteTable(&table); err != nil {
 		return err
 	}
+
 	return t.Execute(out, map[string]any{
 		"Report": r,
 		"Table":  table.String(),

@@ -46,18 +46,21 @@ func (p *processes) usage() (usage, error) {
 		if err != nil {
 			return u, err
 		}
+
 		s, err := process.Stat()
 		if err != nil {
 			return u, err
 		}
 		u.cpu = append(u.cpu, time.Duration(s.CPUTime()*float64(time.Second)))
 		u.resident = append(u.resident, s.ResidentMemory())
+
 		status, err := process.NewStatus()
 		if err != nil {
 			return u, err
 		}
 		u.peak = append(u.peak, int(status.VmHWM))
 	}
+
 	for _, dir := range p.dataDirs {
 		u.disk = max(u.disk, diskUsage(dir))
 	}
@@ -98,6 +101,7 @@ func (p *processes) measureIdle(ctx context.Context, d time.Duration, progress i
 		}
 		retry.Sleep(ctx, d)
 	}
+
 	if p.idle, err = p.usage(); err != nil {
 		return err
 	}
@@ -163,6 +167,7 @@ func (p *processes) reportEach(seconds float64) []NodeUsage {
 			ResidentBytes:     p.measured.resident[i],
 			PeakResidentBytes: p.measured.peak[i],
 		}
+
 		if p.names != nil {
 			each[i].Name = p.names[i]
 		}

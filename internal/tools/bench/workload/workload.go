@@ -335,6 +335,7 @@ func (r *run) storm(ctx context.Context) (*bench.Result, error) {
 	if r.Kill {
 		r.service.URLs = r.URLs[:1]
 	}
+
 	load := &bench.Storm{
 		Connections: r.Connections,
 		Rate:        r.Rate,
