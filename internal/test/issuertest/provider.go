@@ -52,11 +52,13 @@ func Start(t testing.TB, users []string, redirects ...string) *Provider {
 	p := &Provider{}
 	server := httptest.NewUnstartedServer(nil)
 	p.URL = "http://" + server.Listener.Addr().String()
+
 	clients := map[string]*storage.Client{ClientID: storage.WebClient(ClientID, ClientSecret, redirects...)}
 	p.keys = &keys{Storage: storage.NewStorageWithClients(userStore(users), clients)}
 	private, err := firstKey()
 	require.NoError(t, err)
 	p.keys.current = &key{id: rand.Text(), method: jwt.SigningMethodRS256, private: private}
+
 	provider := exampleop.SetupServer(p.URL, p.keys, nil, false)
 	server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if p.isAway.Load() {
@@ -64,6 +66,7 @@ func Start(t testing.TB, users []string, redirects ...string) *Provider {
 		}
 		p.serveScripted(w, r, provider)
 	})
+
 	server.Start()
 	t.Cleanup(server.Close)
 	return p
@@ -86,6 +89,7 @@ func (p *Provider) Rotate(t testing.TB, method jwt.SigningMethod) {
 		_, k.private, err = ed25519.GenerateKey(rand.Reader)
 	}
 	require.NoError(t, err)
+
 	p.keys.mu.Lock()
 	defer p.keys.mu.Unlock()
 	p.keys.current = k

@@ -34,6 +34,7 @@ func (p *Provider) serveScripted(w http.ResponseWriter, r *http.Request, next ht
 	if isUserInfo {
 		p.userInfoRequests.Add(1)
 	}
+
 	switch s := p.script.Load(); {
 	case s != nil && isUserInfo && s.UserInfoStatus != 0:
 		w.WriteHeader(s.UserInfoStatus)

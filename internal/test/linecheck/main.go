@@ -52,11 +52,13 @@ func checkFile(name string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	files := token.NewFileSet()
 	tree, err := parser.ParseFile(files, name, source, parser.ParseComments|parser.SkipObjectResolution)
 	if err != nil || ast.IsGenerated(tree) {
 		return nil, err
 	}
+
 	c := checker{file: files.File(tree.Pos()), inString: make(map[int]bool)}
 	for node := range ast.Preorder(tree) {
 		c.checkNode(node)

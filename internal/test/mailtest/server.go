@@ -39,6 +39,7 @@ func New(t testing.TB) *Server {
 	l, err := net.Listen("tcp", "127.0.0.1:0") //nolint:noctx // closed at the end of the test
 	require.NoError(t, err)
 	t.Cleanup(func() { _ = l.Close() })
+
 	s := &Server{URL: "smtp://" + l.Addr().String(), t: t, received: make(chan Message, 100)}
 	go func() {
 		for {
@@ -80,6 +81,7 @@ func (s *Server) serve(conn net.Conn) {
 	// A client that has gone ends the next read.
 	answer := func(line string) { _, _ = io.WriteString(conn, line+"\r\n") }
 	answer("220 mailtest")
+
 	var to string
 	var commands []string
 	for {
@@ -90,6 +92,7 @@ func (s *Server) serve(conn net.Conn) {
 		line = strings.TrimSpace(line)
 		verb, _, _ := strings.Cut(strings.ToUpper(line), " ")
 		commands = append(commands, line)
+
 		reply, ok := s.once.LoadAndDelete(verb)
 		if !ok {
 			reply, ok = s.replies.Load(verb)
@@ -98,6 +101,7 @@ func (s *Server) serve(conn net.Conn) {
 			answer(fmt.Sprint(reply))
 			continue
 		}
+
 		switch verb {
 		case "RCPT":
 			to = strings.Trim(line[len("RCPT TO:"):], "<> ")
@@ -134,11 +138,13 @@ func (s *Server) read(r *bufio.Reader, to string) Message {
 		}
 		all.WriteString(strings.TrimPrefix(line, "."))
 	}
+
 	m, err := mail.ReadMessage(strings.NewReader(all.String()))
 	if err != nil {
 		s.t.Errorf("invalid email: %v", err)
 		return Message{}
 	}
+
 	body := m.Body
 	if strings.EqualFold(m.Header.Get("Content-Transfer-Encoding"), "quoted-printable") {
 		body = quotedprintable.NewReader(body)
@@ -147,6 +153,7 @@ func (s *Server) read(r *bufio.Reader, to string) Message {
 	if err != nil {
 		s.t.Errorf("invalid email: %v", err)
 	}
+
 	return Message{
 		ID:      m.Header.Get("Message-Id"),
 		To:      to,

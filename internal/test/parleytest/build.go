@@ -16,9 +16,11 @@ func Build(dir string) (string, error) {
 	if err := os.Unsetenv("GOGC"); err != nil {
 		return "", err
 	}
+
 	if program := os.Getenv("TESTED_PARLEY"); program != "" {
 		return program, nil
 	}
+
 	program := filepath.Join(dir, "parley")
 	args := []string{"build", "-ldflags=-s -w", "-o", program, "github.com/parley-chat/parley/cmd/parley"}
 	out, err := exec.Command("go", args...).CombinedOutput() //nolint:gosec,noctx // ends by itself

@@ -16,6 +16,7 @@ func StartDev(t *testing.T) (program string, links map[string]string, admin stri
 	t.Helper()
 	program, err := Build(t.TempDir())
 	require.NoError(t, err)
+
 	ready := filepath.Join(t.TempDir(), "ready.json")
 	links = make(map[string]string)
 	who := ""
@@ -27,6 +28,7 @@ func StartDev(t *testing.T) (program string, links map[string]string, admin stri
 			links[who] = link
 		}
 	}
+
 	nodes, err := os.ReadFile(ready)
 	require.NoError(t, err)
 	return program, links, regexp.MustCompile(`"admin": "([^"]+)"`).FindStringSubmatch(string(nodes))[1]

@@ -41,6 +41,7 @@ func claimPorts(t testing.TB, port int) bool {
 			_ = l.Close()
 		}
 	}
+
 	for above := 0; above <= 3000; above += 1000 {
 		for i := 9; i >= 0; i-- {
 			l, err := transport.TCP().Listen(t.Context(), net.JoinHostPort("127.0.0.1", strconv.Itoa(port+above+i)))
@@ -55,6 +56,7 @@ func claimPorts(t testing.TB, port int) bool {
 			}
 		}
 	}
+
 	t.Cleanup(release)
 	return true
 }

@@ -22,6 +22,7 @@ func Start(t *testing.T, prefix, program string, args ...string) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if err := process.Start(); err != nil {
 		t.Fatal(err)
 	}
@@ -33,6 +34,7 @@ func Start(t *testing.T, prefix, program string, args ...string) []string {
 			t.Logf("%s %s: %s", program, args[0], &errs)
 		}
 	})
+
 	var printed []string
 	for lines := bufio.NewScanner(stdout); lines.Scan(); {
 		printed = append(printed, lines.Text())
@@ -40,6 +42,7 @@ func Start(t *testing.T, prefix, program string, args ...string) []string {
 			return printed
 		}
 	}
+
 	t.Fatalf("%s %s has ended", program, args[0])
 	return nil
 }

@@ -155,12 +155,14 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		answer, b.answers = b.answers[0], b.answers[1:]
 	}
 	s.mu.Unlock()
+
 	push, err := b.receive(r)
 	if err != nil {
 		s.t.Errorf("invalid notification: %v", err)
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	if answer.Status/100 == 2 {
 		b.pushes <- push
 	}
@@ -178,14 +180,17 @@ func (b *Browser) receive(r *http.Request) (Push, error) {
 		return p, fmt.Errorf("method %s, headers %v", r.Method, r.Header)
 	}
 	p.Urgency, p.TTL = r.Header.Get("Urgency"), time.Duration(ttl)*time.Second
+
 	if err := b.checkSignature(r.Header.Get("Authorization")); err != nil {
 		return p, fmt.Errorf("signature: %w", err)
 	}
+
 	body, err := io.ReadAll(r.Body)
 	if err != nil || len(body) > maxBody {
 		return p, fmt.Errorf("body of %d bytes: %w", len(body), err)
 	}
 	p.Size = len(body)
+
 	text, err := b.decrypt(body)
 	if err != nil {
 		return p, err
@@ -199,6 +204,7 @@ func (b *Browser) checkSignature(header string) error {
 	if !found || (b.service.Key != "" && key != b.service.Key) {
 		return fmt.Errorf("header %q: want the key of the subscription", header)
 	}
+
 	point, err := base64.RawURLEncoding.DecodeString(key)
 	if err != nil {
 		return err
@@ -207,6 +213,7 @@ func (b *Browser) checkSignature(header string) error {
 	if err != nil {
 		return err
 	}
+
 	var claims jwt.RegisteredClaims
 	_, err = jwt.ParseWithClaims(token, &claims, func(*jwt.Token) (any, error) {
 		return public, nil
@@ -225,6 +232,7 @@ func (b *Browser) decrypt(body []byte) ([]byte, error) {
 		return nil, errors.New("no aes128gcm header")
 	}
 	salt, point, sealed := body[:16], body[21:86], body[86:]
+
 	sender, err := ecdh.P256().NewPublicKey(point)
 	if err != nil {
 		return nil, err
@@ -233,6 +241,7 @@ func (b *Browser) decrypt(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	derive := func(secret, salt []byte, info string, n int) (key []byte) {
 		if err == nil {
 			key, err = hkdf.Key(sha256.New, secret, salt, info, n)
@@ -246,6 +255,7 @@ func (b *Browser) decrypt(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	block, err := aes.NewCipher(key)
 	if err != nil {
 		return nil, err
@@ -258,6 +268,7 @@ func (b *Browser) decrypt(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	text = []byte(strings.TrimRight(string(text), "\x00"))
 	if len(text) == 0 || text[len(text)-1] != 2 {
 		return nil, errors.New("the last record has no delimiter")

@@ -47,12 +47,14 @@ func Start(t testing.TB) *Server {
 		"RABBITMQ_NODE_IP_ADDRESS=127.0.0.1", "RABBITMQ_NODE_PORT="+port, "RABBITMQ_DIST_PORT="+freePort(t),
 		"RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS=-kernel inet_dist_use_interface {127,0,0,1}",
 	)}
+
 	epmd := exec.CommandContext(context.WithoutCancel(t.Context()), "epmd", "-port", names, "-address", "127.0.0.1") //nolint:gosec // a free port
 	require.NoError(t, epmd.Start())
 	t.Cleanup(func() { // after the server, which would start another one
 		_ = epmd.Process.Kill()
 		_ = epmd.Wait()
 	})
+
 	t.Cleanup(func() { s.Stop(syscall.SIGKILL) })
 	s.Restart()
 	return s
