@@ -103,6 +103,7 @@ see "parley admin reset-link". Run this against any node in any region.`,
 			return printf(cmd, "reset link sent: %s\n", user)
 		},
 	}
+
 	c.Flags().StringVar(&user, "user", "", "`USER` to send the link to")
 	requireFlags(c, "user")
 	return c

@@ -40,22 +40,26 @@ func newAccountCommand(
 ) *cobra.Command {
 	var user string
 	c.Use, c.Example, c.Args = action+" --user USER", "  parley admin "+action+" --user bob", cobra.NoArgs
+
 	c.RunE = func(cmd *cobra.Command, _ []string) error {
 		r, err := apply(cmd.Context(), user)
 		if err != nil {
 			return err
 		}
+
 		if r.Unknown {
 			warnUnknownUser(cmd, user)
 		} else if r.Unchanged {
 			warnf(cmd, "user %s was not deactivated", user)
 		}
+
 		lines := []string{action + "d: " + user}
 		for _, p := range r.Pending {
 			lines = append(lines, fmt.Sprintf("pending in %s: %s", p.Region, p.Why))
 		}
 		return printf(cmd, "%s\n", strings.Join(lines, "\n"))
 	}
+
 	c.Flags().StringVar(&user, "user", "", "`USER` to "+action)
 	requireFlags(c, "user")
 	return c

@@ -26,6 +26,7 @@ affected. Run this against any node in any region or, for a pinned room, in its 
 			if !isAdded && !cmd.Flags().Changed("remove") {
 				return printDefaultRooms(cmd, api)
 			}
+
 			room, outcome := remove, "no longer"
 			if isAdded {
 				room, outcome = add, "now"
@@ -36,6 +37,7 @@ affected. Run this against any node in any region or, for a pinned room, in its 
 			return printf(cmd, "new users %s join %s\n", outcome, room)
 		},
 	}
+
 	c.Flags().StringVar(&add, "add", "", "name or ID of a public `ROOM` for new users to join")
 	c.Flags().StringVar(&remove, "remove", "", "name or ID of a default `ROOM` to remove from the list")
 	c.MarkFlagsMutuallyExclusive("add", "remove")
@@ -47,6 +49,7 @@ func printDefaultRooms(cmd *cobra.Command, api *admin.Client) error {
 	if err != nil {
 		return err
 	}
+
 	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 2, ' ', 0)
 	if len(list.Rooms) > 0 {
 		fmt.Fprintln(w, "ID\tMEMBERS\tNAME")
@@ -56,6 +59,7 @@ func printDefaultRooms(cmd *cobra.Command, api *admin.Client) error {
 	for _, room := range list.Rooms {
 		fmt.Fprintf(w, "%s\t%d\t%s\n", room.ID, room.MemberCount, escape.Line(room.Name))
 	}
+
 	if err := w.Flush(); err != nil || len(list.Unreachable) == 0 {
 		return err
 	}

@@ -21,6 +21,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 	if err != nil {
 		return err
 	}
+
 	moving := slices.DeleteFunc(slices.Clone(all.Users), func(r admin.Roamer) bool { return r.Stays != "" })
 	switch {
 	case isDry:
@@ -29,6 +30,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 	case all.Paused != "":
 		return errors.New("moves are paused: " + all.Paused)
 	}
+
 	var (
 		moves errgroup.Group
 		moved atomic.Int64
@@ -43,6 +45,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 			return nil
 		})
 	}
+
 	err = moves.Wait()
 	return cmp.Or(printf(cmd, "moved: %d of %d\n", moved.Load(), len(moving)), err)
 }
@@ -65,6 +68,7 @@ func explainFollow(cmd *cobra.Command, api *admin.Client, user string) error {
 		return err
 	}
 	notePaused(cmd, v.Paused)
+
 	verdict := fmt.Sprintf("%s would move from %s to %s", v.User, v.Home, v.To)
 	if v.Stays != "" {
 		verdict = fmt.Sprintf("%s stays in %s: %s", v.User, v.Home, v.Stays)
@@ -72,6 +76,7 @@ func explainFollow(cmd *cobra.Command, api *admin.Client, user string) error {
 	if err := printf(cmd, "%s\n", verdict); err != nil || len(v.Visits) == 0 {
 		return err
 	}
+
 	var rows [][]string
 	for _, visit := range v.Visits {
 		note := labels("home diverted", visit.Region == v.Home, visit.IsDiverted)

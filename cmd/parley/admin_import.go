@@ -85,6 +85,7 @@ func (s *slackImport) run(cmd *cobra.Command, api *admin.Client) (err error) {
 			return err
 		}
 	}
+
 	s.Progress = printProgress(cmd)
 	report, err := slackimport.Run(cmd.Context(), api, s.Options)
 	if report.MailedLinks > 0 {
@@ -101,6 +102,7 @@ func (s *slackImport) run(cmd *cobra.Command, api *admin.Client) (err error) {
 	} else if err != nil {
 		return err
 	}
+
 	if s.printsJSON {
 		err = writeJSON(cmd.OutOrStdout(), report)
 	} else {

@@ -30,6 +30,7 @@ func (l *list[P]) command(searched string, c *cobra.Command) *cobra.Command {
 	var req admin.PageRequest
 	var asJSON bool
 	c.Args = cobra.NoArgs
+
 	c.RunE = func(cmd *cobra.Command, _ []string) error {
 		found, err := l.fetch(cmd.Context(), req)
 		if err != nil {
@@ -38,12 +39,14 @@ func (l *list[P]) command(searched string, c *cobra.Command) *cobra.Command {
 		if asJSON {
 			return writeJSON(cmd.OutOrStdout(), found)
 		}
+
 		rows, page := l.rows(found)
 		if len(rows) == 0 {
 			err = printf(cmd, "%s\n", l.empty)
 		} else {
 			err = printTable(cmd.OutOrStdout(), l.header, rows)
 		}
+
 		if len(page.Unreachable) > 0 {
 			warnf(cmd, "the list may be incomplete: no response from %s", strings.Join(page.Unreachable, ", "))
 		}
@@ -55,6 +58,7 @@ func (l *list[P]) command(searched string, c *cobra.Command) *cobra.Command {
 		}
 		return err
 	}
+
 	if searched != "" {
 		c.Flags().StringVar(&req.Query, "search", "", "list only those with all of these `WORDS` in "+searched)
 	}
@@ -104,6 +108,7 @@ func newUsers(api *admin.Client) *cobra.Command {
 				if u.StorageBytes != nil {
 					storage = fmt.Sprintf("%.1f MiB", float64(*u.StorageBytes)/(1<<20))
 				}
+
 				status := labels("administrator deactivated", u.Administrator, u.Deactivated)
 				rows = append(rows, []string{u.User, u.Name, u.Home, seen, strconv.Itoa(u.Bots), storage, status})
 			}
@@ -139,6 +144,7 @@ func newMembers(api *admin.Client) *cobra.Command {
 		Long:    `List a room's members by user name. Run this against any node, for a pinned room one in its zone.`,
 		Example: `  parley admin members --room "$ROOM"`,
 	})
+
 	c.Flags().StringVar(&room, "room", "", "`ID` of the room")
 	requireFlags(c, "room")
 	return c

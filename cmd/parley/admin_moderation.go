@@ -34,6 +34,7 @@ Run this against any node. Reports from a pinned room are listed only in its zon
 		Example: `  parley admin reports
   parley admin reports --resolved --json`,
 	})
+
 	c.Flags().BoolVar(&isResolved, "resolved", false, "list the closed reports instead, without their messages")
 	return c
 }
@@ -52,6 +53,7 @@ func reportedText(r admin.MessageReport) string {
 	case r.Deleted:
 		return "(deleted since) " + r.Text
 	}
+
 	parts := []string{r.Text}
 	for _, f := range r.Files {
 		parts = append(parts, "["+f.Name+"]")
@@ -75,6 +77,7 @@ resolved if you have dealt with it, or deleted, which also deletes the message.`
 			return printf(cmd, "closed the report as %s\n", outcome)
 		},
 	}
+
 	c.Flags().StringVar(&report, "report", "", "`ID` of the report")
 	c.Flags().StringVar(&outcome, "outcome", "", "`OUTCOME`: dismissed, resolved or deleted")
 	requireFlags(c, "report", "outcome")
@@ -97,6 +100,7 @@ against any node, for a pinned room one in its zone.`,
 			return printf(cmd, "deleted %s\n", message)
 		},
 	}
+
 	c.Flags().StringVar(&room, "room", "", "`ID` of the room or direct conversation")
 	c.Flags().StringVar(&message, "message", "", "`ID` of the message")
 	requireFlags(c, "room", "message")
@@ -138,6 +142,7 @@ func banCommand(
 		}
 		return printf(cmd, "%s %s\n", done, user)
 	}
+
 	c.Flags().StringVar(&room, "room", "", "`ID` of the room")
 	c.Flags().StringVar(&user, "user", "", "`NAME` of the user")
 	requireFlags(c, "room", "user")
@@ -164,6 +169,7 @@ func newBans(api *admin.Client) *cobra.Command {
 		Long:    `List a room's banned users. BY is an owner, or @admin for an administrator or operator.`,
 		Example: `  parley admin bans --room "$ROOM"`,
 	})
+
 	c.Flags().StringVar(&room, "room", "", "`ID` of the room")
 	requireFlags(c, "room")
 	return c

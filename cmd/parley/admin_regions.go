@@ -27,6 +27,7 @@ regions. Run this against any node in any region. "parley status" has the detail
 			if asJSON {
 				return writeJSON(cmd.OutOrStdout(), list)
 			}
+
 			var rows [][]string
 			for _, r := range list.Regions {
 				rows = append(rows, regionRow(r))
@@ -34,9 +35,11 @@ regions. Run this against any node in any region. "parley status" has the detail
 			if err := printTable(cmd.OutOrStdout(), "REGION\tNODES\tSESSIONS\tLINKS\tSTANDBY", rows); err != nil {
 				return err
 			}
+
 			return status.PrintProblems(cmd.OutOrStdout(), status.RegionProblems(list.Regions))
 		},
 	}
+
 	c.Flags().BoolVar(&asJSON, "json", false, "print the full status of each region as JSON")
 	return c
 }
@@ -46,6 +49,7 @@ func regionRow(r admin.RegionSummary) []string {
 	if s == nil {
 		return []string{r.Region, "?", "?", "?", "?"}
 	}
+
 	ready, sessions, working, standby := 0, 0, 0, ""
 	for _, n := range s.Nodes {
 		sessions += n.Sessions
@@ -61,6 +65,7 @@ func regionRow(r admin.RegionSummary) []string {
 	if s.Standby != nil {
 		standby = s.Standby.Region
 	}
+
 	nodes, links := fmt.Sprintf("%d/%d", ready, len(s.Nodes)), fmt.Sprintf("%d/%d", working, len(s.Links))
 	return []string{r.Region, nodes, strconv.Itoa(sessions), links, standby}
 }

@@ -138,5 +138,6 @@ func moveWithProgress(cmd *cobra.Command, api *admin.Client, c admin.MoveCandida
 			}
 		},
 	})
+
 	return cmp.Or(printf(cmd, "moved to %s: %d of %d\n", to, moved, total), err)
 }

@@ -67,6 +67,7 @@ func describeRemoval(req admin.RemovalRequest, r *admin.RemovalResult) string {
 	if req.Dry {
 		return fmt.Sprintf("%s can be removed. Users who would move to %s: %d\n", req.Region, req.To, r.Users)
 	}
+
 	var out strings.Builder
 	list := func(title string, total int64, items []string) {
 		fmt.Fprintf(&out, "%s: %d\n", title, total)
@@ -77,10 +78,12 @@ func describeRemoval(req admin.RemovalRequest, r *admin.RemovalResult) string {
 			out.WriteString("  ... (--json lists more)\n")
 		}
 	}
+
 	var lostFiles []string
 	for _, f := range r.LostFileExamples {
 		lostFiles = append(lostFiles, fmt.Sprintf("%s: message %s in %s", f.ID, f.Message, f.Conv))
 	}
+
 	list("users moved to "+req.To, int64(r.Users), nil)
 	if !req.Lost {
 		if r.LostFiles > 0 {
@@ -90,16 +93,19 @@ func describeRemoval(req admin.RemovalRequest, r *admin.RemovalResult) string {
 		out.WriteString("Stop its nodes, and remove it from links in the other regions.\n")
 		return out.String()
 	}
+
 	convs := slices.SortedFunc(maps.Keys(r.LostEvents), func(a, b string) int {
 		return cmp.Or(cmp.Compare(r.LostEvents[b], r.LostEvents[a]), cmp.Compare(a, b))
 	})
 	for i, conv := range convs {
 		convs[i] = fmt.Sprintf("%s: up to %d", conv, r.LostEvents[conv])
 	}
+
 	list("conversations with lost events", int64(len(convs)), convs)
 	list("lost files", r.LostFiles, lostFiles)
 	list("users without a standby, who lose conversations that had no member in another region",
 		int64(len(r.WithoutStandby)), r.WithoutStandby)
+
 	fmt.Fprintf(&out, "Data that only %s had is also lost: its invitations, messages it had not replicated,\n",
 		req.Region)
 	out.WriteString("and, without a standby, users who shared no conversation with another region.\n")
@@ -111,5 +117,6 @@ func describeRemoval(req admin.RemovalRequest, r *admin.RemovalResult) string {
 	if r.Users == 0 { // any name is accepted, because a lost region may already be gone from links
 		fmt.Fprintf(&out, "No user's home was %s. Unless an earlier run moved them, check the name.\n", req.Region)
 	}
+
 	return out.String()
 }

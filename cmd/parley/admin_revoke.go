@@ -58,10 +58,12 @@ func noteRemains(cmd *cobra.Command, user string, r *admin.Remains) {
 	if r == nil {
 		return
 	}
+
 	if len(r.SuspendedBots) > 0 {
 		notef(cmd, "note: these bots are suspended, and keep their rooms until %s gives them new tokens: %s",
 			user, strings.Join(r.SuspendedBots, ", "))
 	}
+
 	var credentials []string
 	if r.HasPassword {
 		credentials = append(credentials, "password")
@@ -76,6 +78,7 @@ func noteRemains(cmd *cobra.Command, user string, r *admin.Remains) {
 		notef(cmd, "note: these still give access to %s's account: %s. To replace them, run parley admin reset-link",
 			user, strings.Join(credentials, ", "))
 	}
+
 	if r.IsAdministrator {
 		notef(cmd, "note: %s is still an administrator. To see what they did, run parley admin audit", user)
 	}
@@ -87,6 +90,7 @@ func printRevocation(cmd *cobra.Command, req admin.RevokeRequest, r admin.Revoke
 	if req.TokenID == "" {
 		text = fmt.Sprintf("revoked: all tokens of %s issued up to %s UTC\n", req.User, r.Upto.Format(time.DateTime))
 	}
+
 	var again []string
 	for _, p := range r.Pending {
 		if p.Again {
@@ -95,6 +99,7 @@ func printRevocation(cmd *cobra.Command, req admin.RevokeRequest, r admin.Revoke
 		}
 		text += fmt.Sprintf("pending in %s: %s. The region will revoke them once it is reachable\n", p.Region, p.Why)
 	}
+
 	if err := printf(cmd, "%s", text); err != nil || len(again) == 0 {
 		return err
 	}

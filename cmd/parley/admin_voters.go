@@ -75,14 +75,17 @@ func removeVoter(cmd *cobra.Command, api *admin.Client, node string, wait bool) 
 	if err != nil {
 		return nil, err
 	}
+
 	if !voters.Contains(node) && s.Placement.Voter(node) == nil {
 		warnf(cmd, "%s is not a voter: nothing to remove", node)
 		return voters, nil
 	}
+
 	voters, err = api.Voters(ctx, admin.VotersChange{Remove: node})
 	if err != nil || !wait || (s.Placement == nil && !voters.Contains(node)) {
 		return voters, err
 	}
+
 	var printed string
 	err = api.WaitUntilRemoved(ctx, node, func(p *report.Placement) {
 		v := p.Voter(node)
@@ -98,12 +101,14 @@ func removeVoter(cmd *cobra.Command, api *admin.Client, node string, wait bool) 
 	if err != nil {
 		return nil, err
 	}
+
 	return api.Voters(ctx, admin.VotersChange{})
 }
 
 func printVoters(out io.Writer, all admin.Voters, placement *report.Placement) error {
 	w := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(w, "SHARD\tLEADER\tVOTERS")
+
 	for shard, v := range all {
 		var names, catchingUp []string
 		for _, one := range v.Voters {
@@ -113,12 +118,14 @@ func printVoters(out io.Writer, all admin.Voters, placement *report.Placement) e
 				catchingUp = append(catchingUp, one.Name)
 			}
 		}
+
 		text := strings.Join(names, ", ")
 		if len(catchingUp) > 0 {
 			text += "; catching up: " + strings.Join(catchingUp, ", ")
 		}
 		fmt.Fprintf(w, "%d\t%s\t%s\n", shard, cmp.Or(v.Leader, "NONE"), text)
 	}
+
 	status.PrintPlacement(w, placement)
 	return w.Flush()
 }

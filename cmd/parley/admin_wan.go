@@ -57,9 +57,11 @@ func checkWANFlags(flags *pflag.FlagSet, change admin.WANChange) error {
 			given++
 		}
 	}
+
 	if _, err := wan.FromKbit(change.BandwidthKbit); err != nil && flags.Changed("kbit") {
 		return usagef("--kbit: %v", err)
 	}
+
 	switch {
 	case given != 1:
 		return usagef("want exactly one of --delay, --kbit, --cut, --isolate or --reset")
@@ -72,6 +74,7 @@ func checkWANFlags(flags *pflag.FlagSet, change admin.WANChange) error {
 	case (change.From == "" || change.To == "") && !change.ResetsAll():
 		return usagef("want the link's two regions in --from and --to")
 	}
+
 	return nil
 }
 

@@ -76,6 +76,7 @@ func printPlaces(out io.Writer, subject string, r inventory.Result) error {
 	if r.Zone != "" {
 		fmt.Fprintf(w, "pinned to %s: %s\n\n", r.Zone, strings.Join(r.AllowedRegions, ", "))
 	}
+
 	if len(r.Places) == 0 {
 		fmt.Fprintf(w, "no data found for %s\n", subject)
 	} else {
@@ -88,6 +89,7 @@ func printPlaces(out io.Writer, subject string, r inventory.Result) error {
 	if err := w.Flush(); err != nil {
 		return err
 	}
+
 	problems := make([]status.Problem, len(r.Problems))
 	for i, p := range r.Problems {
 		problems[i] = status.Problem{Where: p.Region, What: p.Why}
@@ -100,12 +102,14 @@ func printDatabaseRows(cmd *cobra.Command, user string, all []store.UserData) er
 	if len(all) == 0 {
 		warnf(cmd, "the database has no events from %s", user)
 	}
+
 	w := tabwriter.NewWriter(cmd.OutOrStdout(), 0, 0, 3, ' ', 0)
 	head := "REGION\tEVENTS\tCONVERSATIONS"
 	if slices.ContainsFunc(all, func(h store.UserData) bool { return len(h.Replicas) > 0 }) {
 		head += "\tREPLICAS"
 	}
 	fmt.Fprintln(w, head)
+
 	for _, h := range all {
 		line := fmt.Sprintf("%s\t%d\t%d", h.Region, h.Events, h.Conversations)
 		if len(h.Replicas) > 0 {
@@ -113,5 +117,6 @@ func printDatabaseRows(cmd *cobra.Command, user string, all []store.UserData) er
 		}
 		fmt.Fprintln(w, line)
 	}
+
 	return w.Flush()
 }

@@ -112,6 +112,7 @@ func printBackupReport(out io.Writer, r *backup.Report, isOK bool) error {
 	if !r.NewestEvent.IsZero() {
 		newest = r.NewestEvent.Format(time.RFC3339)
 	}
+
 	files := fmt.Sprintf("%d intact (%d KB)", r.Files.Intact, (r.Files.Bytes+999)/1000)
 	if r.Files.Unreadable > 0 {
 		files += fmt.Sprintf(", %d missing or unreadable", r.Files.Unreadable)
@@ -119,6 +120,7 @@ func printBackupReport(out io.Writer, r *backup.Report, isOK bool) error {
 	if r.Files.NotIncluded > 0 {
 		files += fmt.Sprintf(", %d not included in the backup", r.Files.NotIncluded)
 	}
+
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintf(w, "Backup\t%s\nRegion\t%s\nTaken\t%s\n", r.Backup, r.Region, r.Taken.Format(time.RFC3339))
 	fmt.Fprintf(w, "Commit log\t%s\nEntry version\t%d\n", r.Log, r.EntryVersion)
@@ -128,5 +130,6 @@ func printBackupReport(out io.Writer, r *backup.Report, isOK bool) error {
 	if isOK {
 		fmt.Fprintln(w, "\nThe backup can be restored.")
 	}
+
 	return w.Flush()
 }

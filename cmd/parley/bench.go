@@ -136,6 +136,7 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	default:
 		f.Float64Var(&cfg.Rate, "rate", cfg.Rate, "new connections per second")
 	}
+
 	if cfg.Name == "regions" {
 		f.IntVar(&cfg.Span, "span", 0, "regions that each room has members in (default: as many as possible)")
 	}
@@ -148,6 +149,7 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	if cfg.Duration > 0 {
 		f.DurationVar(&cfg.Duration, "duration", cfg.Duration, "how long to apply the load")
 	}
+
 	f.IntVar(&cfg.Connections, "connections", cfg.Connections, "number of connections, each with its own user")
 	f.BoolVar(&cfg.Binary, "binary", false, "use protobuf frames instead of JSON")
 	if cfg.Name == "connect" || cfg.Name == "storm" {
@@ -173,9 +175,11 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.DurationVar(&cfg.Period, "period", 21*time.Second, "the nodes' homes.period")
 		return
 	}
+
 	f.StringSliceVar(&cfg.URLs, "url", nil,
 		"`URL` of a node, region or load balancer; repeat to spread the connections (default: start local nodes)")
 	f.StringVar(&cfg.SecretFile, "secret-file", "", "with --url: `FILE` that contains the token signing secret")
+
 	switch cfg.Name {
 	case "web":
 		f.IntVar(&cfg.Nodes, "nodes", 3, "without --url: number of nodes to start in each region: 1, 3 or 5")
@@ -210,6 +214,7 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.DurationVar(&cfg.QueueDelay, "queue-delay", cfg.QueueDelay,
 			"without --url: the nodes' limits.queue_delay; 0 never rejects messages")
 	}
+
 	f.IntVar(&cfg.Nodes, "nodes", 1,
 		"without --url: number of nodes to start: 1, 3 or 5, or any number with --replicas")
 	f.IntVar(&cfg.Shards, "shards", config.Defaults().Log.Shards, "without --url: the nodes' log.shards")

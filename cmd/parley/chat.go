@@ -193,6 +193,7 @@ func tokenFrom(token, file string) (func(context.Context) (string, error), error
 			return nil, err
 		}
 	}
+
 	switch {
 	case file == "-":
 		return nil, usagef("--token-file -: standard input is for messages: use a file or PARLEY_TOKEN")
@@ -201,6 +202,7 @@ func tokenFrom(token, file string) (func(context.Context) (string, error), error
 	case file == "":
 		return client.StaticToken(strings.TrimSpace(token)), nil
 	}
+
 	read := func(context.Context) (string, error) { return textfile.ReadSecret(file) }
 	if _, err := read(context.Background()); err != nil {
 		return nil, fmt.Errorf("--token-file: %w", err)

@@ -111,15 +111,18 @@ func runEncryption(
 		return &usageError{err}
 	}
 	defer c.Close()
+
 	session := chate2e.New(c, chate2e.Config{
 		Dir: chate2e.DefaultDir(url), Prefix: linechat.EncryptionCommand, IsScript: !canAsk(cmd, cmd.OutOrStdout()),
 	})
 	defer session.Close()
+
 	ctx, cancel := stall.WithTimeout(cmd.Context(), c, encryptionTimeout)
 	defer cancel()
 	if _, err := c.Connected(ctx); err != nil {
 		return fmt.Errorf("cannot connect to %s: %w", url, err)
 	}
+
 	r, err := session.Run(ctx, conv, words...)
 	if err != nil {
 		return err
@@ -127,6 +130,7 @@ func runEncryption(
 	for _, line := range r.Warnings {
 		_, _ = fmt.Fprintln(cmd.ErrOrStderr(), line) // the command has succeeded anyway
 	}
+
 	lines := append([]string{r.Title}, r.Lines...)
 	if r.Conversation != nil {
 		lines = []string{r.Conversation.ID.String()}
@@ -138,6 +142,7 @@ func runEncryption(
 		}
 		lines = append(lines, "", "To confirm, run: "+linechat.EncryptionCommand+" --url "+url+" "+confirm)
 	}
+
 	_, err = fmt.Fprintln(cmd.OutOrStdout(), strings.Join(lines, "\n"))
 	if err == nil && r.IsUnfinished { // the next command mustn't take it for done
 		return errors.New("nothing has changed yet: run the printed command to confirm")

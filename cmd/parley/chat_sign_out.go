@@ -26,12 +26,14 @@ func signOutOfChat(cmd *cobra.Command, url string) error {
 	if user == "" {
 		return login.SignOut(cmd.Context())
 	}
+
 	if err := retireDevice(cmd, url, user, token); err != nil {
 		return err
 	}
 	if err := login.SignOut(cmd.Context()); err != nil {
 		return err
 	}
+
 	hadKeys, err := chate2e.Forget(chate2e.DefaultDir(url), user)
 	if hadKeys && err == nil {
 		_, err = fmt.Fprintln(cmd.ErrOrStderr(), "Deleted the encryption keys on this machine. "+
@@ -49,13 +51,16 @@ func retireDevice(cmd *cobra.Command, url, user, token string) error {
 		return &usageError{err}
 	}
 	defer c.Close()
+
 	session := chate2e.New(c, chate2e.Config{Dir: chate2e.DefaultDir(url)})
 	defer session.Close()
+
 	if session.WouldLoseKeys(cmd.Context(), user) {
 		if err := askToDeleteKeys(cmd); err != nil {
 			return err
 		}
 	}
+
 	session.Retire(cmd.Context(), user)
 	return nil
 }
@@ -67,12 +72,14 @@ func askToDeleteKeys(cmd *cobra.Command) error {
 	if !canAsk(cmd, out) {
 		return nil
 	}
+
 	_, _ = fmt.Fprint(out, "Delete the keys and sign out? [y/N] ")
 	answer := make(chan string, 1)
 	go func() { // after Ctrl-C, this ends with the process
 		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
 		answer <- strings.ToLower(strings.TrimSpace(line))
 	}()
+
 	select {
 	case word := <-answer:
 		if word == "y" || word == "yes" {

@@ -106,6 +106,7 @@ func checkDevFlags(cfg *dev.Config) error {
 		}
 		cfg.Regions = dev.RegionNames(count)
 	}
+
 	seen := map[string]bool{}
 	for i, name := range cfg.Regions {
 		name = strings.TrimSpace(name)
@@ -117,11 +118,13 @@ func checkDevFlags(cfg *dev.Config) error {
 		}
 		cfg.Regions[i], seen[name] = name, true
 	}
+
 	for lost, standby := range cfg.Standby {
 		if !seen[lost] || !seen[standby] || lost == standby {
 			return usagef("--standby %s=%s: want two different regions from --regions", lost, standby)
 		}
 	}
+
 	for i, origin := range cfg.Origins {
 		var isValid bool
 		cfg.Origins[i], isValid = config.Origin(origin)
@@ -129,6 +132,7 @@ func checkDevFlags(cfg *dev.Config) error {
 			return usagef("--origins %q: want a URL without a path, such as http://localhost:5173", origin)
 		}
 	}
+
 	hook, err := url.Parse(cfg.SendHook)
 	isHookValid := err == nil && hook.Host != "" && (hook.Scheme == "http" || hook.Scheme == "https")
 	switch regions := len(cfg.Regions); {
@@ -143,6 +147,7 @@ func checkDevFlags(cfg *dev.Config) error {
 	case cfg.Shards < 1 || cfg.Shards > 64:
 		return usagef("--shards %d: want 1 to 64", cfg.Shards)
 	}
+
 	return nil
 }
 
@@ -153,6 +158,7 @@ func runDev(cmd *cobra.Command, cfg dev.Config, readyFile string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, d.Close()) }()
+
 	if readyFile != "" {
 		if err := d.WriteFile(readyFile); err != nil {
 			return err
@@ -161,6 +167,7 @@ func runDev(cmd *cobra.Command, cfg dev.Config, readyFile string) (err error) {
 	if err := printDeployment(cmd, d); err != nil {
 		return err
 	}
+
 	<-cmd.Context().Done()
 	return nil
 }
@@ -177,6 +184,7 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 	for _, r := range d.Regions {
 		fmt.Fprintf(&text, "  %-14s %s\n", r.Name, r.Nodes[0].URL)
 	}
+
 	text.WriteString("\nOpen each link in its own browser window:\n\n")
 	for i, r := range d.Regions {
 		user, link, err := d.Link(i)
@@ -185,6 +193,7 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 		}
 		fmt.Fprintf(&text, "%s in %s\n  %s\n\n", user, r.Name, link)
 	}
+
 	if d.SetupURL != "" {
 		fmt.Fprintf(&text, "Create the first administrator\n  %s\n\n", d.SetupURL)
 	}
@@ -194,5 +203,6 @@ func printDeployment(cmd *cobra.Command, d *dev.Deployment) error {
 	if d.SendHookSecretFile != "" {
 		fmt.Fprintf(&text, "Secret that signs the send hook's requests\n  %s\n\n", d.SendHookSecretFile)
 	}
+
 	return printf(cmd, "%sThe secret that signs the tokens is in %s\nCtrl-C stops it.\n", &text, d.SecretFile)
 }

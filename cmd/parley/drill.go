@@ -111,11 +111,13 @@ func writeDrillReport(cmd *cobra.Command, r *drill.Report, jsonFile, htmlFile st
 			return fmt.Errorf("--json: %w", err)
 		}
 	}
+
 	out := cmd.OutOrStdout()
 	fmt.Fprintf(out, "%d messages, %d deliveries, %d faults\n", r.Messages, r.Deliveries, len(r.Faults))
 	if len(r.Violations) > 0 {
 		return errors.New(strings.Join(r.Violations, "\n") + "\nthe nodes' logs are in " + r.Logs)
 	}
+
 	fmt.Fprintln(out, "All messages were delivered exactly once and in order, and all regions have the same history.")
 	fmt.Fprintln(out, "No file, block or invitation was lost.")
 	return nil

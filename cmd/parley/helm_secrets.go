@@ -28,6 +28,7 @@ func newHelmSecrets() *cobra.Command {
 			if host == "" || port == "" {
 				return usagef("KUBERNETES_SERVICE_HOST or KUBERNETES_SERVICE_PORT is missing: run this in a pod")
 			}
+
 			namespace, err := quickstart.OpenNamespace(net.JoinHostPort(host, port), accountDir)
 			if err != nil {
 				return fmt.Errorf("--account: %w", err)
@@ -36,12 +37,14 @@ func newHelmSecrets() *cobra.Command {
 			if err != nil {
 				return err
 			}
+
 			if isCreated {
 				return printf(cmd, "created the Secret %s\n", region.Secret)
 			}
 			return printf(cmd, "the Secret %s already exists\n", region.Secret)
 		},
 	}
+
 	f := c.Flags()
 	f.StringVar(&region.Name, "region", "", "`REGION` of the nodes")
 	f.StringSliceVar(&region.Nodes, "node", nil, "`NAME` of a node; repeatable")

@@ -116,27 +116,32 @@ func initSummary(dir string, r *setup.Result) string {
 			notes = append(notes, line)
 		}
 	}
+
 	for _, n := range r.Nodes {
 		if !n.IsNew {
 			fmt.Fprintf(&text, "Kept %s: it already exists\n", n.Dir)
 			continue
 		}
 		fmt.Fprintf(&text, "Created %s for %s\n", n.Dir, n.Host)
+
 		if n.Model == nil && !n.IsLocal() {
 			note("Keep %s off the nodes: it can sign a certificate for any node.", filepath.Join(dir, "ca.key"))
 		}
+
 		if n.Edge.TLS.ACME.Enabled {
 			note("%s gets its certificate when it starts. Port 443 of %s must lead to it.", n.Node, n.Edge.Advertise)
 		} else if m := n.Model; m != nil && m.Region == n.Region && m.Edge.TLS.ACME.Enabled {
 			note("ACME serves only one node per name. In %s, replace edge.tls.acme with the certificate below.",
 				m.File())
 		}
+
 		if t := n.TURN; t.Listen != "" {
 			note("For calls, open port 3478 for UDP and TCP, and ports %d to %d for UDP.", t.MinPort, t.MaxPort)
 		}
 		if n.Edge.Insecure {
 			note("Warning: clients connect to %s without TLS, which is safe only on a private network.", n.Region)
 		}
+
 		if accounts := n.Auth.Accounts; !accounts.Enabled && n.Edge.Insecure {
 			note("Built-in accounts require TLS, so users sign in to %s with tokens.", n.Region)
 		} else if n.Model == nil && accounts.Enabled && accounts.PasskeyDomain == "" {
@@ -148,12 +153,14 @@ func initSummary(dir string, r *setup.Result) string {
 		if a := n.Auth.Accounts; len(n.Links) > 1 && a.Enabled && !a.RegistrationOnly {
 			note("Sign-up needs every region. To need only a majority, set auth.accounts.registration_only.")
 		}
+
 		if n.FilesTo() == "" && n.Files.FileBytes > 0 && len(r.Gossip) == 0 {
 			note("To let users in %s send files, point files.to at storage that all its nodes share.", n.Region)
 		}
 		if port := n.ClientPort(); port < firstUnprivilegedPort && !n.IsPackaged() {
 			note("To listen on port %d, parley needs root or CAP_NET_BIND_SERVICE. The package's service has it.", port)
 		}
+
 		if log := n.Log; log.Replicas > 0 && (n.IsFirstVoter() || slices.Contains(r.Promote, n)) {
 			note("%s stores each of its %d shards on %d voters, so it can use up to %d voters.",
 				n.Region, log.Shards, log.Replicas, log.Shards*log.Replicas)
@@ -166,6 +173,7 @@ func initSummary(dir string, r *setup.Result) string {
 			note("%s starts as a non-voter. To change the voters, see parley admin voters --help.", n.Node)
 		}
 	}
+
 	return text.String() + strings.Join(notes, "")
 }
 
@@ -196,12 +204,14 @@ func initSteps(parley string, r *setup.Result) string {
 	if !first.IsLocal() {
 		onNode, where = "parley", ", on its machine"
 	}
+
 	for _, n := range r.Nodes {
 		if len(n.NotCopied) > 0 {
 			s.run("Copy these settings from "+n.Model.File()+" to "+n.File()+", and adapt them", n.NotCopied...)
 		}
 	}
 	s.addCertificates(r.Nodes)
+
 	for _, e := range r.Gossip {
 		if n := e.Nodes[0]; n.Files.To == "" && n.FilesTo() != "" {
 			s.run("If users send files, copy this directory to storage that all nodes of "+n.Region+
@@ -209,12 +219,14 @@ func initSteps(parley string, r *setup.Result) string {
 		}
 		s.paste("Add this section to "+editedFiles(e)+", and restart the node", e.Text)
 	}
+
 	s.addStart(onNode, r.Nodes)
 	var promote []string
 	for _, n := range r.Promote {
 		promote = append(promote, fmt.Sprintf("%s admin voters%s --add %s", onNode, adminFlag(n), n.Node))
 	}
 	s.run("When the nodes serve clients, make each a voter"+where, promote...)
+
 	for _, e := range r.Links {
 		reload := "kill -HUP PID"
 		if e.Nodes[0].IsPackaged() {
@@ -222,10 +234,12 @@ func initSteps(parley string, r *setup.Result) string {
 		}
 		s.paste("Add this to the links section in "+editedFiles(e)+", and reload with "+reload, e.Text)
 	}
+
 	if first.Gossip.Enabled() || len(first.Links) > 0 {
 		s.run("Check the status of "+first.Node+where, onNode+" status"+adminFlag(first))
 	}
 	s.addURLs(r.Nodes)
+
 	service, participant := first.SecretFileOf(auth.RoleService), first.SecretFileOf(auth.RoleParticipant)
 	switch {
 	case service != "" && participant != "":
@@ -239,6 +253,7 @@ func initSteps(parley string, r *setup.Result) string {
 		s.run("Print a link that creates the first administrator"+where+", and open it",
 			onNode+" admin setup-link"+adminFlag(first))
 	}
+
 	return s.String()
 }
 
@@ -268,6 +283,7 @@ func (s *steps) addStart(parley string, nodes []*setup.Node) {
 	if slices.ContainsFunc(nodes, func(n *setup.Node) bool { return !n.IsNew }) {
 		unless = ", unless it is already running"
 	}
+
 	for _, n := range nodes {
 		dir := n.Dir
 		if !n.IsLocal() {
@@ -280,6 +296,7 @@ func (s *steps) addStart(parley string, nodes []*setup.Node) {
 		} else if n.IsPackaged() {
 			where = ""
 		}
+
 		start := parley + " serve --config " + shellPath(filepath.Join(dir, setup.ConfigFile))
 		if n.IsPackaged() {
 			start = "sudo install -b -m 640 -g parley " + shellPath(dir) + "/* /etc/parley" +
@@ -287,6 +304,7 @@ func (s *steps) addStart(parley string, nodes []*setup.Node) {
 		}
 		starts = append(starts, start)
 	}
+
 	s.run("Copy "+which+"'s directory to its machine"+unless, copies...)
 	s.run("Start "+which+where+unless, starts...)
 }
@@ -299,6 +317,7 @@ func (s *steps) addURLs(nodes []*setup.Node) {
 		if n.IsNew && !n.IsAtURL() && !isModelsURL {
 			addresses = append(addresses, net.JoinHostPort(n.Host, strconv.Itoa(n.ClientPort())))
 		}
+
 		if i == len(nodes)-1 || nodes[i+1].Region != n.Region {
 			means := "DNS or a load balancer"
 			if n.IsLocal() {

@@ -37,6 +37,7 @@ in any region.`,
   parley help token                                # show a command's help and examples`,
 		Version: version.String(),
 	}
+
 	root.AddCommand(
 		newAdmin(),
 		newBackupGroup(),
@@ -66,6 +67,7 @@ in any region.`,
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // so that a second signal exits immediately
+
 	root := newRoot()
 	if c, _, err := root.Find(os.Args[1:]); err == nil {
 		switch c.Name() { // not in the commands, because tests run those in their own process
@@ -78,6 +80,7 @@ func main() {
 			queueStderr(root)
 		}
 	}
+
 	os.Exit(execute(ctx, root))
 }
 
@@ -86,9 +89,11 @@ func execute(ctx context.Context, root *cobra.Command) int {
 	root.SilenceErrors, root.SilenceUsage = true, true
 	root.SetFlagErrorFunc(flagError)
 	prepare(root)
+
 	root.SetOut(&escape.Writer{To: root.OutOrStdout()})
 	root.SetErr(&escape.Writer{To: root.ErrOrStderr()})
 	defer flushOutput(root)
+
 	cmd, err := root.ExecuteContextC(ctx)
 	if err == nil {
 		return exitDone
@@ -99,6 +104,7 @@ func execute(ctx context.Context, root *cobra.Command) int {
 	if errors.As(err, new(*loggedError)) {
 		return exitFailed
 	}
+
 	fmt.Fprintf(cmd.ErrOrStderr(), "parley: %v\n", err)
 	var failed *failure
 	if errors.As(err, &failed) {
@@ -128,6 +134,7 @@ func prepare(c *cobra.Command) {
 	for _, sub := range c.Commands() {
 		prepare(sub)
 	}
+
 	run := c.RunE
 	switch {
 	case run != nil:

@@ -78,6 +78,7 @@ func (o *probeOptions) complete() error {
 	if o.timeout <= 0 {
 		return usagef("--within %v: want more than 0, such as 10s", o.timeout)
 	}
+
 	if o.configFile != "" {
 		c, err := config.Load(o.configFile, os.Environ())
 		if err != nil {
@@ -85,6 +86,7 @@ func (o *probeOptions) complete() error {
 		}
 		o.api.URL = admin.LocalURL(c.Admin.Listen)
 	}
+
 	_, err := o.key()
 	return err
 }
@@ -100,15 +102,18 @@ func (o *probeOptions) key() (auth.Key, error) {
 		}
 		return auth.Key{Secret: secret}, nil
 	}
+
 	c, err := config.Load(o.configFile, os.Environ())
 	if err != nil {
 		return auth.Key{}, err
 	}
+
 	for _, k := range c.Auth.Keys {
 		if k.SecretFile != "" && auth.Role(k.Role) != auth.RoleParticipant {
 			return auth.ReadKey(k.ID, k.SecretFile)
 		}
 	}
+
 	return auth.Key{}, fmt.Errorf(
 		"--config: %s: auth.keys has no key that can create conversations: use --secret-file and --admin instead",
 		o.configFile)
@@ -117,6 +122,7 @@ func (o *probeOptions) key() (auth.Key, error) {
 func (o *probeOptions) run(cmd *cobra.Command) error {
 	ctx, prober := cmd.Context(), probe.New(o.key)
 	defer prober.Close()
+
 	for {
 		start := time.Now()
 		var results []probe.Result
@@ -124,12 +130,14 @@ func (o *probeOptions) run(cmd *cobra.Command) error {
 		if err == nil {
 			results = prober.Probe(ctx, s.ClientURLs(), o.timeout)
 		}
+
 		if ctx.Err() != nil && o.interval != 0 {
 			return nil // it was stopped
 		}
 		if err == nil {
 			err = printProbes(cmd.OutOrStdout(), results)
 		}
+
 		if o.interval == 0 {
 			return err
 		}
@@ -138,6 +146,7 @@ func (o *probeOptions) run(cmd *cobra.Command) error {
 				return err
 			}
 		}
+
 		if !retry.Sleep(ctx, time.Until(start.Add(o.interval))) {
 			return nil
 		}

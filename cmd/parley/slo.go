@@ -45,10 +45,12 @@ its prices for traffic. Each error is printed on its own line. Without FILE, pri
 			if err != nil {
 				return err
 			}
+
 			if with := o.WithAvailability(); with != o {
 				notef(cmd, "%s has no objective for availability. Reports add one of 99.9%%, but it has no alerts. "+
 					"To define your own, copy it from parley slo objectives", file)
 			}
+
 			if err := printObjectives(cmd.OutOrStdout(), o); err != nil {
 				return err
 			}
@@ -73,6 +75,7 @@ func newSLOObjectives() *cobra.Command {
 func printObjectives(out io.Writer, o *config.Objectives) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprint(w, "OBJECTIVE\tFROM\tTO\tTARGET\tWITHIN\tWINDOW\n")
+
 	for _, objective := range o.List {
 		line := func(from, to string, limit time.Duration) {
 			within := "any time"
@@ -86,6 +89,7 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 			fmt.Fprintf(w, "%s\t%s\t%s\t%s%%\t%s\t%v days\n",
 				objective.Name, from, to, share, within, objective.Window.Hours()/24)
 		}
+
 		if objective.Measure != config.BetweenRegions {
 			line("each region", "-", objective.Within.Plus)
 			continue
@@ -94,6 +98,7 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 			line("each region", "other regions", objective.Within.Plus)
 			continue
 		}
+
 		for _, from := range o.Regions() {
 			for _, to := range o.Regions() {
 				if limit, ok := o.Limit(objective, from, to); ok {
@@ -105,6 +110,7 @@ func printObjectives(out io.Writer, o *config.Objectives) error {
 			line("any region", "unlisted regions", objective.Within.Of(o.DefaultOneWay))
 		}
 	}
+
 	return w.Flush()
 }
 

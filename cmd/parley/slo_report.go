@@ -117,6 +117,7 @@ func writerFor(format, out string, isTerminal bool) (func(*sloreport.Report, io.
 			format = "md"
 		}
 	}
+
 	switch format {
 	case "html", "htm":
 		return (*sloreport.Report).HTML, nil

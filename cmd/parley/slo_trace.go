@@ -62,10 +62,12 @@ func (o *traceOptions) list(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
+
 	if err := o.api.Measurements(cmd.Context(), search.Since, search.AddPart); err != nil {
 		return err
 	}
 	found := search.Result()
+
 	for _, filter := range [][2]string{{"--from", o.pair.From}, {"--to", o.pair.To}} {
 		// A region that was removed is unknown, but may still have traces.
 		if name := filter[1]; name != "" && len(found.Traces) == 0 && !slices.Contains(found.Regions, name) {
@@ -73,6 +75,7 @@ func (o *traceOptions) list(cmd *cobra.Command) error {
 		}
 	}
 	warnMissingTraces(cmd, found.Missing)
+
 	switch {
 	case o.asJSON:
 		return writeJSON(cmd.OutOrStdout(), found)
@@ -80,6 +83,7 @@ func (o *traceOptions) list(cmd *cobra.Command) error {
 		notef(cmd, "No traces in this period. Regions record them once a minute.")
 		return nil
 	}
+
 	if err := found.Table(cmd.OutOrStdout()); err != nil {
 		return err
 	}
@@ -108,10 +112,12 @@ func (o *traceOptions) show(cmd *cobra.Command, id string) error {
 	if !ok {
 		return usagef(`ID %q: want 16 hexadecimal digits, as "parley slo trace" lists them`, id)
 	}
+
 	search := &sloreport.TraceSearch{ID: id, Since: start, Until: start.Add(time.Second), Limit: 1}
 	if err := o.api.Measurements(cmd.Context(), start, search.AddPart); err != nil {
 		return err
 	}
+
 	found := search.Result()
 	switch {
 	case len(found.Traces) == 0:

@@ -140,11 +140,13 @@ func declaredZones(
 	if c == nil {
 		return zones, nil, nil
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(c.Zones)) {
 		zones = append(zones, store.Zone{Name: name, Regions: c.Zones[name]})
 	}
 	if err := node.CheckDatabaseZone(c, databaseURL); err != nil {
 		warnings = append(warnings, err.Error())
 	}
+
 	return zones, warnings, nil
 }
