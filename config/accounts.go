@@ -41,12 +41,14 @@ func (r *reader) checkAccounts(c *Config) {
 	if !a.Enabled {
 		return
 	}
+
 	var host string
 	if u, err := url.Parse(c.Edge.Advertise); err == nil && isPrivate(u) {
 		host = strings.ToLower(u.Hostname())
 	} else if c.Edge.Advertise != "" {
 		r.fail("edge.advertise", "%q: want an https URL, because auth.accounts requires TLS", c.Edge.Advertise)
 	}
+
 	domain := a.PasskeyDomain
 	switch _, notAddress := netip.ParseAddr(domain); {
 	case domain == "":

@@ -41,6 +41,7 @@ func (r *reader) checkACME(c *Config) {
 	if a.Email != "" && !isAddress(a.Email) {
 		r.fail("edge.tls.acme.email", "%q: want an email address, such as ops@example.net", a.Email)
 	}
+
 	switch {
 	case !a.Enabled:
 	case c.Edge.TLS.CertFile != "":

@@ -17,10 +17,12 @@ func (r *reader) checkBackup(c *Config) {
 		}
 		return
 	}
+
 	checkRange(r, "backup.every", b.Every, time.Minute, 365*24*time.Hour)
 	if b.Keep < b.Every {
 		r.fail("backup.keep", "%v: want at least backup.every (%v)", b.Keep, b.Every)
 	}
+
 	if !b.InS3() {
 		below, err := filepath.Rel(c.DataDir, b.To)
 		if !strings.Contains(b.To, "://") && err == nil && filepath.IsLocal(below) {
@@ -28,6 +30,7 @@ func (r *reader) checkBackup(c *Config) {
 				"%q: inside data_dir, so it would be lost with the data: want a directory on another disk", b.To)
 		}
 	}
+
 	r.checkBucket(bucketSettings{"backup", b.To, b.Endpoint, b.CredentialsFile, b.IAMRole, b.Insecure})
 }
 
@@ -53,6 +56,7 @@ func (r *reader) checkBucket(b bucketSettings) {
 		}
 		return
 	}
+
 	if u, err := url.Parse(b.to); err != nil || u.User != nil || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {
 		// The value is not shown, because it may contain a secret.
 		r.fail(b.section+".to", "%s, with the credentials in %s.credentials_file", form, b.section)
@@ -60,6 +64,7 @@ func (r *reader) checkBucket(b bucketSettings) {
 	if b.iamRole && b.credentialsFile != "" {
 		r.fail(b.section+".iam_role", "want either this or %s.credentials_file, not both", b.section)
 	}
+
 	if b.endpoint == "" {
 		return
 	}
@@ -86,6 +91,7 @@ func (r *reader) checkRecover(c Recover) {
 	case len(c.LostVoters) > 0:
 		r.fail("recover.node", "missing: want the node that recovers the region with recover.lost_voters")
 	}
+
 	if strings.Contains(c.Backup, "://") && !strings.HasPrefix(c.Backup, s3Scheme) {
 		r.fail("recover.backup", "%q: want a directory or s3://bucket/prefix", c.Backup)
 	}

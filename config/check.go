@@ -41,10 +41,12 @@ func (r *reader) check(c *Config) {
 	}
 	checkOneOf(r, "log.format", c.Log.Format, LogText, LogJSON)
 	checkOneOf(r, "log.level", c.Log.Level, "debug", "info", "warn", "error")
+
 	if c.TURN.Only {
 		r.checkLoneRelay(c)
 		return
 	}
+
 	if c.DataDir == "" {
 		r.fail("data_dir", "missing: want the node's data directory, such as /var/lib/parley")
 	}
@@ -53,20 +55,24 @@ func (r *reader) check(c *Config) {
 	r.checkACME(c)
 	r.checkVoters(c)
 	r.checkPlacement(c)
+
 	r.checkLinks(c)
 	r.checkRegions(c, "detours.via", c.Detours.Via)
 	r.checkStandby(c)
 	checkRange(r, "homes.period", c.Homes.Period, MinHomesPeriod, MaxHomesPeriod)
 	r.checkRegions(c, "homes.closed_regions", c.Homes.ClosedRegions)
 	r.checkZones(c)
+
 	r.checkKeys(c.Auth)
 	r.checkSignIn(c.Auth.SignInURL)
 	r.checkOIDC(c)
 	r.checkAccounts(c)
+
 	u, err := url.Parse(c.Store.URL)
 	if c.Store.URL != "" && (err != nil || (u.Scheme != "postgres" && u.Scheme != "postgresql")) {
 		r.fail("store.url", "want a URL such as postgres://parley@db.example.net/parley")
 	}
+
 	r.checkBackup(c)
 	r.checkExport(c.Export)
 	r.checkRecover(c.Recover)
@@ -75,6 +81,7 @@ func (r *reader) check(c *Config) {
 	r.checkNotifications(c.Notifications)
 	r.checkSendHook(c)
 	r.checkTURN(c)
+
 	checkRange(r, "log.shards", c.Log.Shards, 1, MaxShards)
 	checkRange(r, "store.unflushed_bytes", c.Store.UnflushedBytes, 1<<20, 1<<50)
 	// A shorter lease loses leaders on a busy machine. Raft's connections do not outlast a longer pause.
@@ -83,6 +90,7 @@ func (r *reader) check(c *Config) {
 	checkRange(r, "log.keep", c.Log.Keep, time.Minute, 100*365*24*time.Hour)
 	checkRange(r, "log.purge_within", c.Log.PurgeWithin, time.Minute, 365*24*time.Hour)
 	checkRange(r, "log.finalize_after", c.Log.FinalizeAfter, 0, 365*24*time.Hour)
+
 	checkOneOf(r, "users.directory", c.Users.Directory, "contacts", "all", "none")
 	checkRange(r, "auth.leeway", c.Auth.Leeway, 0, 5*time.Minute)
 	if c.Probes.Every != 0 && (c.Probes.Every < time.Second || c.Probes.Every > time.Minute) {
@@ -91,6 +99,7 @@ func (r *reader) check(c *Config) {
 	if c.Auth.MaxLife != 0 {
 		checkRange(r, "auth.max_life", c.Auth.MaxLife, time.Minute, 100*365*24*time.Hour)
 	}
+
 	// The client protocol guarantees that the largest valid message fits into a frame.
 	checkRange(r, "limits.frame_bytes", c.Limits.FrameBytes, 256<<10, 16<<20)
 	checkRange(r, "limits.sends_per_second", c.Limits.SendsPerSecond, 1, 1_000_000)
@@ -99,16 +108,19 @@ func (r *reader) check(c *Config) {
 	checkRange(r, "limits.request_burst", c.Limits.RequestBurst, 1, 1_000_000)
 	checkRange(r, "limits.changes_per_second", c.Limits.ChangesPerSecond, 1, 1_000_000)
 	checkRange(r, "limits.change_burst", c.Limits.ChangeBurst, 1, 1_000_000)
+
 	checkRange(r, "limits.service_sends_per_second", c.Limits.ServiceSendsPerSecond, 1, 1_000_000)
 	checkRange(r, "limits.service_send_burst", c.Limits.ServiceSendBurst, 1, 1_000_000)
 	checkRange(r, "limits.service_requests_per_second", c.Limits.ServiceRequestsPerSecond, 1, 1_000_000)
 	checkRange(r, "limits.service_request_burst", c.Limits.ServiceRequestBurst, 1, 1_000_000)
 	checkRange(r, "limits.service_changes_per_second", c.Limits.ServiceChangesPerSecond, 1, 1_000_000)
 	checkRange(r, "limits.service_change_burst", c.Limits.ServiceChangeBurst, 1, 1_000_000)
+
 	checkRange(r, "limits.reconnects_per_second", c.Limits.ReconnectsPerSecond, 1, 1_000_000)
 	if c.Limits.QueueDelay != 0 {
 		checkRange(r, "limits.queue_delay", c.Limits.QueueDelay, time.Millisecond, 10*time.Second)
 	}
+
 	checkRange(r, "limits.connections_per_user", c.Limits.ConnectionsPerUser, 0, 1_000_000)
 	checkRange(r, "limits.connections_per_address", c.Limits.ConnectionsPerAddress, 0, 1_000_000)
 	checkRange(r, "limits.requests_per_address", c.Limits.RequestsPerAddress, 0, 1_000_000)
@@ -136,6 +148,7 @@ func (r *reader) checkListeners(c *Config) {
 	if slices.Contains(all, "") && strings.Join(all, "") != "" {
 		r.fail("peer.tls", "want all of ca_file, cert_file and key_file, or none")
 	}
+
 	for _, l := range []struct {
 		section, listen, guard string
 		safe                   bool
@@ -150,11 +163,13 @@ func (r *reader) checkListeners(c *Config) {
 		if (l.section == "gossip" && !c.Gossip.Enabled()) || (l.section == "metrics" && l.listen == "") {
 			continue
 		}
+
 		host, port, err := splitAddress(l.listen)
 		if err != nil {
 			r.fail(key, "%q: want host:port or :port, such as 127.0.0.1:8080", l.listen)
 			continue
 		}
+
 		if !l.safe && !isLoopback(host) {
 			without := ""
 			if l.guard != "" {
@@ -177,6 +192,7 @@ func (r *reader) checkAdvertised(c *Config) {
 	} else if !isBase(c.Edge.Advertise) {
 		r.fail("edge.advertise", "%q: want a URL without a path, %s", c.Edge.Advertise, form)
 	}
+
 	for i, origin := range c.Edge.Origins {
 		if !isOrigin(origin) {
 			r.fail(fmt.Sprintf("edge.origins[%d]", i),
@@ -190,11 +206,13 @@ func (r *reader) checkAdvertised(c *Config) {
 				"%q: want the address or network of a load balancer, such as 10.0.0.5 or 10.0.0.0/24", proxy)
 		}
 	}
+
 	for i, host := range c.Admin.Hosts {
 		if host == "" || strings.ContainsAny(host, ":/*") {
 			r.fail(fmt.Sprintf("admin.hosts[%d]", i), "%q: want a name without a port, such as node1.example.net", host)
 		}
 	}
+
 	for _, a := range []struct{ key, address, listen string }{
 		{"peer.advertise", c.Peer.Advertise, c.Peer.Listen},
 		{"gossip.advertise", c.Gossip.Advertise, c.Gossip.Listen},
@@ -239,6 +257,7 @@ func (r *reader) checkVoters(c *Config) {
 		r.fail("gossip.join", `want the gossip address of another node in the region, such as ["10.0.0.2:7947"]; `+
 			"a single node doesn't need gossip")
 	}
+
 	if len(voters) == 1 && voters[0] == c.Node {
 		return
 	}
@@ -247,6 +266,7 @@ func (r *reader) checkVoters(c *Config) {
 			"(the same list on every node), such as [us-east-1, us-east-2, us-east-3]")
 		return
 	}
+
 	for i, name := range voters {
 		key := fmt.Sprintf("log.voters[%d]", i)
 		if err := CheckNode(name); err != nil {
@@ -255,6 +275,7 @@ func (r *reader) checkVoters(c *Config) {
 			r.fail(key, "%q: duplicate node", name)
 		}
 	}
+
 	if n := len(voters); c.Log.Replicas == 0 && n != 1 && n != 3 && n != 5 {
 		r.fail("log.voters", "%d voters: want 1, 3 or 5, or set log.replicas for any number from 3 up", n)
 	}
@@ -272,6 +293,7 @@ func (r *reader) checkLinks(c *Config) {
 		} else if region == c.Region {
 			r.fail(key, "want a region other than this node's own")
 		}
+
 		if len(c.Links[region]) == 0 {
 			r.fail(key, `missing: want the peer addresses of that region's nodes, such as ["203.0.113.7:7946"]`)
 		}
@@ -304,6 +326,7 @@ func (r *reader) checkKeys(a Auth) {
 	if len(keys) == 0 {
 		r.fail("auth.keys", "missing: want %s", formatOf(reflect.TypeOf(keys)))
 	}
+
 	for i, k := range keys {
 		key := fmt.Sprintf("auth.keys[%d].", i)
 		if len(k.ID) > maxName {
@@ -323,6 +346,7 @@ func (r *reader) checkKeys(a Auth) {
 			checkOneOf(r, key+"role", k.Role, "participant", "service")
 		}
 	}
+
 	signsUsersIn := a.Accounts.Enabled || a.OIDC.Enabled()
 	if signsUsersIn && len(keys) > 0 && !slices.ContainsFunc(keys, func(k Key) bool { return k.Role == "" }) {
 		r.fail("auth.keys", "every key has a role: want one without, for the sessions of auth.accounts and auth.oidc")

@@ -398,12 +398,14 @@ func (c *Config) complete() {
 			*addr = "127.0.0.1:" + port
 		}
 	}
+
 	edge, peer, gossip := &c.Edge, &c.Peer, &c.Gossip
 	edge.Advertise = canonicalOrigin(edge.Advertise)
 	c.Files.CDNURL = canonicalOrigin(c.Files.CDNURL)
 	for i := range edge.Origins {
 		edge.Origins[i] = canonicalOrigin(edge.Origins[i])
 	}
+
 	listen(&edge.Listen, "8080", edge.Insecure || edge.TLS.IsOn())
 	if addr := reachableAddress(edge.Listen); edge.Advertise == "" && addr != "" {
 		edge.Advertise = "http://" + addr
@@ -411,15 +413,18 @@ func (c *Config) complete() {
 			edge.Advertise = "https://" + addr
 		}
 	}
+
 	for _, address := range []*string{&peer.Advertise, &gossip.Advertise} {
 		if host, port, err := net.SplitHostPort(*address); err == nil {
 			*address = net.JoinHostPort(host, port) // templates such as the Helm chart put IPv4 in brackets too
 		}
 	}
+
 	listen(&peer.Listen, "7946", peer.Insecure || peer.TLS.CertFile != "")
 	if peer.Advertise == "" {
 		peer.Advertise = reachableAddress(peer.Listen)
 	}
+
 	if gossip.Listen != "" || gossip.Advertise != "" || len(gossip.Join) > 0 || gossip.KeyFile != "" ||
 		gossip.Insecure {
 		listen(&gossip.Listen, "7947", gossip.Insecure || gossip.KeyFile != "")
@@ -429,6 +434,7 @@ func (c *Config) complete() {
 	} else if len(c.Log.Voters) == 0 {
 		c.Log.Voters = []string{c.Node}
 	}
+
 	for i := range c.Auth.Keys {
 		if k := &c.Auth.Keys[i]; k.Alg == "" {
 			k.Alg = hs256
@@ -467,11 +473,13 @@ func (c *Config) files() []*string {
 		&c.Notifications.PushKeyFile, &c.Notifications.SMTP.SecretFile, &c.Notifications.Webhook.SecretFile,
 		&c.Edge.TLS.ACME.CAFile, &c.SendHook.SecretFile,
 	}
+
 	for i := range c.Auth.Keys {
 		files = append(files, &c.Auth.Keys[i].SecretFile)
 	}
 	for i := range c.Export {
 		files = append(files, &c.Export[i].SecretFile, &c.Export[i].CAFile)
 	}
+
 	return files
 }

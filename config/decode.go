@@ -43,11 +43,13 @@ func (r *reader) parseDocuments(data []byte) []ast.Node {
 			return nil
 		}
 	}
+
 	file, err := parser.ParseBytes(text, 0)
 	if err != nil {
 		r.addSyntaxError(err, lines)
 		return nil
 	}
+
 	var docs []ast.Node
 	for _, doc := range file.Docs {
 		if doc.Body != nil && doc.Body.Type() != ast.DirectiveType {
@@ -80,6 +82,7 @@ func (r *reader) setValue(v reflect.Value, n ast.Node, key string) {
 		}
 		return
 	}
+
 	mapping, isMap := n.(ast.MapNode)
 	list, isList := n.(*ast.SequenceNode)
 	switch {
@@ -203,6 +206,7 @@ func formatOf(t reflect.Type) string {
 	case []Key:
 		return "a list of keys, such as [ { id: k1, alg: HS256, secret_file: FILE } ]"
 	}
+
 	switch {
 	case t.Kind() == reflect.Slice:
 		return "a list in which each item is " + formatOf(t.Elem())

@@ -40,20 +40,24 @@ func (c *Config) FileDigests() map[string][sha256.Size]byte {
 		}
 		digests[key] = [sha256.Size]byte(sum.Sum(nil))
 	}
+
 	for _, s := range settingsOf(reflect.ValueOf(c).Elem(), "") {
 		if strings.HasSuffix(s.key, "_file") {
 			add(s.key, s.value.String())
 		}
 	}
+
 	secrets := make([]string, len(c.Auth.Keys))
 	for i, k := range c.Auth.Keys {
 		secrets[i] = k.SecretFile
 	}
 	add("auth.keys", secrets...)
+
 	var exports []string
 	for _, t := range c.Export {
 		exports = append(exports, t.SecretFile, t.CAFile)
 	}
 	add("export", exports...)
+
 	return digests
 }

@@ -56,6 +56,7 @@ func (r *reader) override(c *Config, s setting, text string) {
 	// The values of the file no longer apply.
 	maps.DeleteFunc(r.keyPositions, func(key, _ string) bool { return strings.HasPrefix(key, s.key) })
 	r.keyPositions[s.key] = r.position(0)
+
 	switch s.value.Interface().(type) {
 	case []string:
 		list := strings.Split(text, ",")
@@ -72,6 +73,7 @@ func (r *reader) override(c *Config, s setting, text string) {
 			return
 		}
 	}
+
 	if err := checkUnquoted(c, s, text); err != nil {
 		r.fail(s.key, "%v", err)
 	}

@@ -19,13 +19,16 @@ func NextEnviron(environ []string) func() []string {
 	if i < 0 {
 		return func() []string { return environ }
 	}
+
 	_, file, _ := strings.Cut(environ[i], "=")
 	atStart, startErr := readEnvironFile(file)
+
 	return func() []string {
 		now, err := readEnvironFile(file)
 		if err != nil || startErr != nil {
 			return environ
 		}
+
 		next := slices.DeleteFunc(slices.Clone(environ), func(entry string) bool {
 			name, _, _ := strings.Cut(entry, "=")
 			_, wasSet := atStart[name]
@@ -35,6 +38,7 @@ func NextEnviron(environ []string) func() []string {
 		for name, value := range now {
 			next = append(next, name+"="+value)
 		}
+
 		return next
 	}
 }

@@ -50,6 +50,7 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 		r.fail(key+"url", "missing: %s", form)
 		return
 	}
+
 	first, rest := address, ""
 	if kind == "kafka" {
 		first, rest, _ = strings.Cut(address, ",")
@@ -63,6 +64,7 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 		r.fail(key+"url", "want a URL without a password: put the password in secret_file")
 		return
 	}
+
 	hosts := []string{u.Hostname()}
 	if kind == "kafka" {
 		hosts = r.kafkaHosts(key, u, rest)
@@ -74,6 +76,7 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 	if kind == scheme && t.CAFile != "" {
 		r.fail(key+"ca_file", "only valid when url uses %ss", scheme)
 	}
+
 	if needsSecret := u.User != nil || kind == "http"; needsSecret != (t.SecretFile != "") {
 		r.fail(key+"secret_file",
 			"want a file with the password for the user in url or a webhook's signing key; omit it if there is neither")
@@ -83,6 +86,7 @@ func (r *reader) checkExportURL(key string, t ExportTarget) {
 	} else if !slices.Contains([]string{"", "plain", "scram-sha-256", "scram-sha-512"}, strings.ToLower(t.SASL)) {
 		r.fail(key+"sasl", "%q: want plain, scram-sha-256 or scram-sha-512", t.SASL)
 	}
+
 	if t.Batch && t.Queue == "" {
 		r.fail(key+"batch", "only valid with queue: each event published to an exchange has its own routing key")
 	}

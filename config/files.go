@@ -25,12 +25,14 @@ func (r *reader) checkFiles(c *Config) {
 		r.fail("files.user_bytes", "%d: want at least %d, or 0 for no limit", f.UserBytes, 1<<20)
 	}
 	checkRange(r, "files.copy_bytes", f.CopyBytes, 1<<20, 1<<50)
+
 	for i, t := range f.Types {
 		if !mediaType.MatchString(t) {
 			r.fail(fmt.Sprintf("files.types[%d]", i),
 				"%q: want a media type such as image/png, or image/* for all images", t)
 		}
 	}
+
 	if f.CDNURL != "" && !isBase(f.CDNURL) {
 		r.fail("files.cdn_url", "%q: want a URL without a path, such as https://files.example.net", f.CDNURL)
 	}

@@ -23,15 +23,18 @@ func Load(file string, environ []string) (*Config, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c, r := Defaults(), &reader{file: file, keyPositions: make(map[string]string)}
 	r.decodeDocument(data, reflect.ValueOf(c).Elem(), "")
 	if err := c.resolve(filepath.Dir(file)); err != nil {
 		return nil, err
 	}
+
 	r.overrideFrom(c, environ)
 	if err := c.resolve("."); err != nil {
 		return nil, err
 	}
+
 	// Checks need all keys, so they do not run after a key that could not be read.
 	if len(r.errors) == 0 {
 		c.complete()
@@ -42,6 +45,7 @@ func Load(file string, environ []string) (*Config, error) {
 	if len(r.errors) > 0 {
 		return nil, errors.Join(r.errors...)
 	}
+
 	return c, nil
 }
 

@@ -54,10 +54,12 @@ func (r *reader) checkNotifications(n Notifications) {
 				"%q: want a host with an optional port, such as push.example.net", host)
 		}
 	}
+
 	checkRange(r, "notifications.smtp.after", n.SMTP.After, time.Second, 7*24*time.Hour)
 	if n.SMTP.URL != "" {
 		r.checkSMTP(n.SMTP)
 	}
+
 	r.checkWebhook("notifications.webhook", n.Webhook)
 }
 
@@ -87,12 +89,14 @@ func (r *reader) checkSMTP(s SMTP) {
 			"want a URL such as smtps://parley@mail.example.net, or smtp://... for STARTTLS")
 		return
 	}
+
 	if port, err := strconv.ParseUint(u.Port(), 10, 16); u.Port() != "" && (err != nil || port == 0) {
 		r.fail("notifications.smtp.url", "port %s: want 1 to 65535", u.Port())
 	}
 	if _, set := u.User.Password(); set {
 		r.fail("notifications.smtp.url", "want a URL without a password: put the password in secret_file")
 	}
+
 	if (u.User.Username() != "") != (s.SecretFile != "") {
 		r.fail("notifications.smtp.secret_file",
 			"want a file with the password for the user in url; omit it if url has no user")

@@ -70,6 +70,7 @@ func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration,
 	if (objective.Measure == BetweenRegions) != (from != to) {
 		return 0, false
 	}
+
 	way := time.Duration(0)
 	if objective.Within.OneWay {
 		known := false
@@ -81,6 +82,7 @@ func (o *Objectives) Limit(objective Objective, from, to string) (time.Duration,
 			}
 		}
 	}
+
 	return objective.Within.Of(way), true
 }
 
@@ -96,9 +98,11 @@ func (o *Objectives) WithAvailability() *Objectives {
 		}
 		added.Window = max(added.Window, objective.Window)
 	}
+
 	for slices.ContainsFunc(o.List, func(other Objective) bool { return other.Name == added.Name }) {
 		added.Name = "region-" + added.Name
 	}
+
 	with := *o
 	with.List = append(slices.Clip(o.List), added)
 	return &with
@@ -174,6 +178,7 @@ const (
 func parseLimit(text string) (l Limit, err error) {
 	wrong := fmt.Errorf("%q: %s", text, limitForm)
 	rest := strings.Join(strings.Fields(text), "")
+
 	l.Times = 1
 	if times, inner, ok := strings.Cut(rest, "*"); ok {
 		l.Times, err = strconv.ParseFloat(times, 64)
@@ -183,6 +188,7 @@ func parseLimit(text string) (l Limit, err error) {
 		}
 		rest = inner[1 : len(inner)-1]
 	}
+
 	rest, l.OneWay = strings.CutPrefix(rest, "one_way+")
 	if l.Plus, err = time.ParseDuration(rest); err != nil || l.Plus < time.Millisecond {
 		return l, wrong
@@ -190,6 +196,7 @@ func parseLimit(text string) (l Limit, err error) {
 	if l.Of(0) > maxLimit {
 		return l, fmt.Errorf("%q: want at most %v, after which an operation counts as failed", text, maxLimit)
 	}
+
 	return l, nil
 }
 

@@ -23,6 +23,7 @@ func (r *reader) checkOIDC(c *Config) {
 		}
 		return
 	}
+
 	u, err := url.Parse(o.Issuer)
 	if err != nil || !isPrivate(u) || u.User != nil || u.RawQuery != "" || u.Fragment != "" {
 		r.fail("auth.oidc.issuer", "%q: want the https URL of the OpenID provider, "+
@@ -34,8 +35,10 @@ func (r *reader) checkOIDC(c *Config) {
 	if o.UserClaim == "" {
 		r.fail("auth.oidc.user_claim", "empty: want the claim that contains the username, such as preferred_username")
 	}
+
 	r.checkAdmission(o)
 	checkRange(r, "auth.oidc.session_life", o.SessionLife, time.Minute, 365*24*time.Hour)
+
 	if u, err := url.Parse(c.Edge.Advertise); c.Edge.Advertise != "" && (err != nil || !isPrivate(u)) {
 		r.fail("edge.advertise", "%q: want an https URL, because the session cookies of auth.oidc require TLS",
 			c.Edge.Advertise)

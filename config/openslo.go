@@ -96,6 +96,7 @@ type objectivesReader struct {
 func (r *objectivesReader) readDocument(doc ast.Node) {
 	r.keyPositions = map[string]string{"": r.position(doc.GetToken().Position.Line)}
 	before := len(r.errors)
+
 	kind := ""
 	if mapping, ok := doc.(ast.MapNode); ok {
 		for i := mapping.MapRange(); i.Next(); {
@@ -105,6 +106,7 @@ func (r *objectivesReader) readDocument(doc ast.Node) {
 			}
 		}
 	}
+
 	switch kind {
 	case "DataSource":
 		var d sloSource
@@ -159,17 +161,20 @@ func (r *objectivesReader) readNetwork(d sloSource) {
 	if d.Spec.Type != "parley" {
 		r.fail("spec.type", "%q: want parley", d.Spec.Type)
 	}
+
 	r.result.DefaultOneWay = d.Spec.ConnectionDetails.DefaultOneWay
 	if way := r.result.DefaultOneWay; way < 0 || way > 10*time.Second {
 		r.fail("spec.connectionDetails.default_one_way", "%v: want a one-way latency of at most 10s, such as 200ms",
 			way)
 	}
+
 	const key = "spec.connectionDetails.one_way"
 	r.source, r.result.OneWay = d.Metadata.Name, d.Spec.ConnectionDetails.OneWay
 	for _, from := range slices.Sorted(maps.Keys(r.result.OneWay)) {
 		if err := event.CheckRegion(from); err != nil {
 			r.fail(key+"."+from, "%v", err)
 		}
+
 		for _, to := range slices.Sorted(maps.Keys(r.result.OneWay[from])) {
 			at := key + "." + from + "." + to
 			if err := event.CheckRegion(to); err != nil {
@@ -193,10 +198,12 @@ func (r *objectivesReader) readObjective(d sloObjective) {
 	if slices.ContainsFunc(r.result.List, func(other Objective) bool { return other.Name == o.Name }) {
 		r.fail("metadata.name", "%s: want a unique name for each SLO", o.Name)
 	}
+
 	if m := d.Spec.BudgetingMethod; m != "Occurrences" {
 		r.fail("spec.budgetingMethod", "%q: want Occurrences", m)
 	}
 	r.readIndicator(d.Spec.Indicator, &o)
+
 	if w := d.Spec.TimeWindow; len(w) != 1 || !w[0].IsRolling {
 		r.fail("spec.timeWindow", "want a single rolling window, such as [ { duration: 30d, isRolling: true } ]")
 	} else {
@@ -205,11 +212,13 @@ func (r *objectivesReader) readObjective(d sloObjective) {
 			r.fail("spec.timeWindow[0].duration", "%q: want 1h to 30d, such as 7d or 4w", w[0].Duration)
 		}
 	}
+
 	if t := d.Spec.Objectives; len(t) != 1 {
 		r.fail("spec.objectives", "%d objectives: want exactly one, such as [ { target: 0.99 } ]", len(t))
 	} else {
 		r.readTarget(t[0], &o)
 	}
+
 	r.result.List = append(r.result.List, o)
 }
 
@@ -237,14 +246,17 @@ func (r *objectivesReader) readIndicator(d sloIndicator, o *Objective) {
 	if d.Spec.RatioMetric.RawType != "success" {
 		r.fail(metric+".rawType", "%q: want success", d.Spec.RatioMetric.RawType)
 	}
+
 	from := d.Spec.RatioMetric.Raw.MetricSource
 	if from.Type != "" && from.Type != "parley" {
 		r.fail(source+".type", "%q: want parley", from.Type)
 	}
+
 	o.Measure = from.Spec.Measure
 	if !slices.Contains(measures, o.Measure) {
 		r.fail(source+".spec.measure", "%q: want one of %s", o.Measure, strings.Join(measures, ", "))
 	}
+
 	o.Within.Times = 1
 	if from.Spec.Within != "" && o.Measure == Availability {
 		r.fail(source+".spec.within", "%q: want none for %s, which counts seconds", from.Spec.Within, Availability)
@@ -254,6 +266,7 @@ func (r *objectivesReader) readIndicator(d sloIndicator, o *Objective) {
 			r.fail(source+".spec.within", "%v", err)
 		}
 	}
+
 	if o.Within.OneWay {
 		if o.Measure != BetweenRegions {
 			r.fail(source+".spec.within", "%q: one_way only applies to %s: want a duration such as 30ms",

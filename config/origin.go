@@ -15,6 +15,7 @@ func canonicalOrigin(s string) string {
 	if err != nil || u.Host == "" || !strings.EqualFold(u.Scheme+"://"+u.Host, s) {
 		return s
 	}
+
 	u.Host = strings.ToLower(u.Host)
 	if host := u.Hostname(); !isASCII(host) {
 		rest, wildcard := strings.CutPrefix(host, "*.")
@@ -27,6 +28,7 @@ func canonicalOrigin(s string) string {
 		}
 		u.Host = strings.Replace(u.Host, host, ascii, 1)
 	}
+
 	return u.Scheme + "://" + u.Host
 }
 

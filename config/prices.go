@@ -53,11 +53,13 @@ func (r *objectivesReader) readPrices(d sloPrices) {
 	if _, ok := r.keyPositions[pricesKey]; !ok {
 		return
 	}
+
 	prices := &r.result.Prices
 	prices.Currency = cmp.Or(d.Currency, "USD")
 	if !currencyCode.MatchString(prices.Currency) {
 		r.fail(pricesKey+".currency", "%q: want a code of three capital letters, such as USD", d.Currency)
 	}
+
 	add := func(key, from, to, text string) {
 		perGB, err := strconv.ParseFloat(text, 64)
 		if err != nil || !(perGB >= 0 && perGB <= maxPrice) { // NaN is neither
@@ -65,6 +67,7 @@ func (r *objectivesReader) readPrices(d sloPrices) {
 		}
 		prices.List = append(prices.List, Price{From: from, To: to, PerGB: perGB})
 	}
+
 	for _, from := range sortedRegions(r, pricesKey+".pairs", d.Pairs) {
 		key := pricesKey + ".pairs." + from
 		for _, to := range sortedRegions(r, key, d.Pairs[from]) {
@@ -74,12 +77,14 @@ func (r *objectivesReader) readPrices(d sloPrices) {
 			add(key+"."+to, from, to, d.Pairs[from][to])
 		}
 	}
+
 	for _, from := range sortedRegions(r, pricesKey+".from", d.From) {
 		add(pricesKey+".from."+from, from, "", d.From[from])
 	}
 	if d.Default != "" {
 		add(pricesKey+".default", "", "", d.Default)
 	}
+
 	if len(prices.List) == 0 {
 		r.fail(pricesKey, "no price: want default, from or pairs, such as { default: 0.02 }")
 	}

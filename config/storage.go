@@ -23,6 +23,7 @@ func (c *Config) Storage() []storage.Place {
 			Regions:  c.StorageZones()[zone],
 		})
 	}
+
 	if c.Store.URL != "" {
 		add(storage.Database, DatabaseLocation(c.Store.URL), "store.zone", c.Store.Zone)
 	}
@@ -43,6 +44,7 @@ func (c *Config) Storage() []storage.Place {
 	for i := range c.Export {
 		all = append(all, c.ExportPlace(i))
 	}
+
 	return all
 }
 

@@ -81,6 +81,7 @@ func (r *reader) checkTURN(c *Config) {
 	checkRange(r, "turn.max_port", t.MaxPort, min(t.MinPort, 65535), 65535)
 	checkRange(r, "turn.allocations_per_user", t.AllocationsPerUser, 1, 10_000)
 	checkRange(r, "turn.bytes_per_second", t.BytesPerSecond, 16<<10, 1<<30)
+
 	for i, entry := range t.Allow {
 		if _, ok := parseNetwork(entry); !ok {
 			r.fail(fmt.Sprintf("turn.allow[%d]", i), "%q: want an address or a network, such as 10.8.0.0/16", entry)
@@ -97,6 +98,7 @@ func (r *reader) checkTURN(c *Config) {
 				"turn:203.0.113.7:3478?transport=tcp or turns:relay.example.net:5349", url)
 		}
 	}
+
 	switch {
 	case t.Listen != "":
 		r.checkTURNListeners(c)
@@ -136,6 +138,7 @@ func (r *reader) checkTURNListeners(c *Config) {
 		r.fail("turn.address", "%q: want the IP address at which clients reach this node, such as 203.0.113.7",
 			t.Address)
 	}
+
 	if t.TLSListen != "" {
 		if _, _, err := splitAddress(t.TLSListen); err != nil {
 			r.fail("turn.tls_listen", "%q: want host:port or :port, such as :5349", t.TLSListen)
@@ -145,6 +148,7 @@ func (r *reader) checkTURNListeners(c *Config) {
 			r.fail("turn.urls", "missing: want a URL with the certificate's name, such as turns:chat.example.net:5349")
 		}
 	}
+
 	// The relay sends to the ports of this range on its own machine, so nothing else may listen there.
 	for _, l := range [][2]string{{"turn.listen", t.Listen}, {"gossip.listen", c.Gossip.Listen}} {
 		_, digits, _ := splitAddress(l[1])

@@ -46,6 +46,7 @@ func (r *reader) checkZones(c *Config) {
 		if len(regions) == 0 {
 			r.fail(key, "missing: want the zone's regions, such as [eu-west, eu-central]")
 		}
+
 		for i, region := range regions {
 			item := fmt.Sprintf("%s[%d]", key, i)
 			if err := event.CheckRegion(region); err != nil {
