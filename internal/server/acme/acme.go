@@ -56,6 +56,7 @@ func Start(cfg Config) (*Manager, error) {
 		RenewCheckInterval: cfg.renewEvery,
 		Logger:             log,
 	})
+
 	template := certmagic.Config{
 		Storage:            &certmagic.FileStorage{Path: cfg.Storage},
 		DefaultServerName:  cfg.Name, // a health check may connect to an address
@@ -69,6 +70,7 @@ func Start(cfg Config) (*Manager, error) {
 		template.RenewalWindowRatio = 1
 	}
 	m.magic = certmagic.New(m.cache, template)
+
 	issuer := certmagic.NewACMEIssuer(m.magic, certmagic.ACMEIssuer{
 		CA:                   cfg.Directory,
 		Email:                cfg.Email,
@@ -83,12 +85,14 @@ func Start(cfg Config) (*Manager, error) {
 	m.magic.Issuers = []certmagic.Issuer{issuer}
 	template.Issuers = []certmagic.Issuer{unattendedIssuer{issuer}}
 	close(ready)
+
 	var ctx context.Context
 	ctx, m.cancel = context.WithCancel(context.Background())
 	if err := m.manage(ctx, certmagic.New(m.cache, template)); err != nil {
 		m.Close()
 		return nil, m.explainStorage(err)
 	}
+
 	return m, nil
 }
 

@@ -28,6 +28,7 @@ func (m *Manager) obtain(ctx context.Context, once *certmagic.Config) {
 		if err == nil || ctx.Err() != nil {
 			return
 		}
+
 		m.failure.Store(&err)
 		delay := delays.NextBackOff()
 		m.cfg.Logger.Warn("cannot get a certificate for clients", "err", err, "retry_in", delay.Round(time.Second))

@@ -75,6 +75,7 @@ func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Lo
 	if !b.SignIn.HasAccounts() {
 		return nil, errNoAccounts
 	}
+
 	l, err := b.Region.Logins.Latest(ctx, user)
 	switch {
 	case errors.Is(err, accounts.ErrNoAccount):

@@ -45,11 +45,13 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 		fail(w, r, err)
 		return
 	}
+
 	body, err := canonicalRequest(body)
 	if err != nil {
 		fail(w, r, err)
 		return
 	}
+
 	if path == exportRoute.path {
 		b.serveAdministratorsExport(w, r, body)
 		return
@@ -58,11 +60,13 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 		b.report.ServeHTTP(w, r)
 		return
 	}
+
 	i := slices.IndexFunc(routes, func(rt route) bool { return rt.path == path })
 	if i < 0 {
 		fail(w, r, problem.Errorf(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
 		return
 	}
+
 	rt, ctx := routes[i], r.Context()
 	isReadOnly := rt.guard(body)
 	if !isReadOnly {
@@ -70,10 +74,12 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 	}
 	ctx, cancel := context.WithTimeout(ctx, administratorTimeout)
 	defer cancel()
+
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(administratorTimeout)) // as the next write does
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	r = r.WithContext(ctx)
+
 	serve := func(w http.ResponseWriter, r *http.Request) { rt.serve(b, w, r, body) }
 	if isReadOnly {
 		serve(w, r)

@@ -66,6 +66,7 @@ func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error)
 		if err != nil {
 			return page, err
 		}
+
 		hasMore = len(batch) > req.size()
 		if hasMore {
 			rest.After = batch[len(batch)-1].GetKey()
@@ -73,9 +74,11 @@ func (b *Backend) audit(ctx context.Context, req PageRequest) (AuditPage, error)
 		if callerOf(ctx).isAdministrator {
 			batch = b.maskDirectConversations(ctx, batch, req.Query)
 		}
+
 		found = append(found, batch...)
 		hasMore = hasMore && len(found) <= req.size() // a short page would reveal a masked match
 	}
+
 	found, page.Next = cutPage(found, req, (*logpb.Listed).GetKey)
 	for _, item := range found {
 		page.Entries = append(page.Entries, toAuditEntry(item.GetAudit()))
@@ -97,17 +100,20 @@ func toAuditEntry(x *logpb.AuditEntry) AuditEntry {
 		Outcome: "unknown",
 		Error:   x.GetError(),
 	}
+
 	if x.GetIsAdministrator() {
 		e.Role = "administrator"
 	} else if e.Action == state.UndoAction && e.Who != "operator" {
 		e.Role = "user"
 	}
+
 	if x.GetIsFinished() {
 		e.Outcome = "ok"
 	}
 	if e.Error != "" {
 		e.Outcome = "failed"
 	}
+
 	return e
 }
 
@@ -121,6 +127,7 @@ func (b *Backend) serveAudited(
 		fail(w, r, problem.Errorf(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
 		return
 	}
+
 	entry := func(isFinished bool, failure string) *logpb.AuditEntry {
 		return &logpb.AuditEntry{
 			Time:            began.UnixMicro(),
@@ -136,6 +143,7 @@ func (b *Backend) serveAudited(
 			Error:           auditText(failure),
 		}
 	}
+
 	timeout := operatorAuditTimeout
 	if c.isAdministrator {
 		timeout = otherRegionsTimeout
@@ -146,6 +154,7 @@ func (b *Backend) serveAudited(
 		fail(w, r, fmt.Errorf("nothing was changed, because the audit log cannot be written: %w", err))
 		return
 	}
+
 	response, failure := &auditedResponse{ResponseWriter: w, status: http.StatusOK}, incompleteResponse
 	defer func() {
 		finished := entry(true, failure)
@@ -156,6 +165,7 @@ func (b *Backend) serveAudited(
 			b.writeAuditLater(finished)
 		}
 	}()
+
 	run(response, r)
 	failure = response.failure()
 }

@@ -32,6 +32,7 @@ var uuidPattern = regexp.MustCompile(`(?i)[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{
 func (b *Backend) maskDirectConversations(ctx context.Context, entries []*logpb.Listed, query string) []*logpb.Listed {
 	ctx, cancel := context.WithTimeout(ctx, maskTimeout)
 	defer cancel()
+
 	mask := func(id string) string {
 		conv, _ := event.ParseConv(strings.ToLower(id)) // it has matched the pattern
 		plain, _ := conv.DirectPair()
@@ -40,6 +41,7 @@ func (b *Backend) maskDirectConversations(ctx context.Context, entries []*logpb.
 		}
 		return id
 	}
+
 	var masking sync.WaitGroup
 	for _, item := range entries {
 		masking.Go(func() {
@@ -49,6 +51,7 @@ func (b *Backend) maskDirectConversations(ctx context.Context, entries []*logpb.
 		})
 	}
 	masking.Wait()
+
 	words := strings.Fields(strings.ToLower(query))
 	return slices.DeleteFunc(entries, func(item *logpb.Listed) bool {
 		x := item.GetAudit()

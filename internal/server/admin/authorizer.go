@@ -69,17 +69,20 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		a.next.ServeHTTP(w, r)
 		return
 	}
+
 	name, readOnly, status, problem := rules.identify(r)
 	if problem != "" {
 		a.reject(w, r, name, status, problem)
 		return
 	}
+
 	request, err := readRequest(w, r)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
 	restoreRequest(r, request)
+
 	// An operator's command, such as a backup, may take any time. This fails only as the next write does.
 	_ = http.NewResponseController(w).SetWriteDeadline(time.Time{})
 	switch {
@@ -125,15 +128,18 @@ func (rules *Rules) identify(r *http.Request) (caller string, readOnly bool, sta
 	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == ReportPath {
 		secret, found = password, true
 	}
+
 	unknown := unknownCredential
 	if strings.Contains(secret, " ") {
 		unknown += ", without the name before it"
 	} else if strings.HasPrefix(secret, "#") {
 		unknown += ". A line that begins with # is a comment there, so this credential needs a name before it"
 	}
+
 	if c := findCredential(rules.credentials, []byte(secret)); found && c != nil {
 		return c.name, c.readOnly, 0, ""
 	}
+
 	switch {
 	case rules.mayBeRebound(r):
 		return "", false, http.StatusForbidden, wrongHost

@@ -57,15 +57,18 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 		return result, err
 	}
 	result.Region = info.Region
+
 	dir = filepath.Clean(dir)
 	if _, err := os.Stat(dir); err == nil {
 		return result, fmt.Errorf("%s already exists: want a new directory", dir)
 	}
+
 	unfinished := dir + commitlog.UnfinishedSuffix
 	if err := os.RemoveAll(unfinished); err != nil {
 		return result, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(unfinished)) }()
+
 	req := copyRequest{Zone: zone, Began: time.Now()}
 	log, err := commitlog.WriteBackup(unfinished, info.Region, info.Shards, func(i int) (io.ReadCloser, int64, error) {
 		req.Shard = i
@@ -75,6 +78,7 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 	if err != nil {
 		return result, err
 	}
+
 	if info.HasFiles {
 		req.ListDamaged = true
 		onDamaged := func(id string) { result.DamagedFiles = append(result.DamagedFiles, id) }
@@ -87,6 +91,7 @@ func (c *Client) Backup(ctx context.Context, dir, zone string) (result BackupRes
 			return result, fmt.Errorf("files: %w", err)
 		}
 	}
+
 	for _, size := range log.Shards {
 		result.Bytes += size
 	}
@@ -126,11 +131,13 @@ func (b *Backend) copyShard(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, fmt.Sprintf("shard: want 0 to %d", shards-1), http.StatusBadRequest)
 		return
 	}
+
 	place, err := b.Storage.BackupPlace(req.Zone)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	content, size, err := b.Storage.CopyShard(r.Context(), req.Shard, place)
 	if errors.As(err, new(*storage.OutsideError)) {
 		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
@@ -141,11 +148,13 @@ func (b *Backend) copyShard(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer func() { _ = content.Close() }() // it was only read
+
 	stored, size, err := backup.EncryptShard(b.Keys, b.RegionName, req.Shard, req.Began, content, size)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
+
 	w.Header().Set("Content-Length", strconv.FormatInt(size, 10))
 	if _, err := io.Copy(backupWriter{w}, stored); err != nil {
 		panic(http.ErrAbortHandler) // makes the client see an incomplete response
@@ -159,11 +168,13 @@ func (b *Backend) copyFiles(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	place, err := b.Storage.BackupPlace(req.Zone)
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	if !b.Files.IsInFolder() {
 		http.Error(w, "files.to: backups include files only if this is a directory", http.StatusUnprocessableEntity)
 		return
@@ -172,6 +183,7 @@ func (b *Backend) copyFiles(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
 	}
+
 	err = backup.SendFiles(r.Context(), backupWriter{w}, func(ctx context.Context, to files.Sink) ([]string, error) {
 		if req.ListDamaged {
 			to = backup.ListingDamage{Sink: to}

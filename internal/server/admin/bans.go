@@ -111,15 +111,18 @@ func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, e
 	if err != nil {
 		return nil, err
 	}
+
 	v, err := b.followedHere(ctx, conv)
 	if v == nil || v.Kind != event.ConvRoom || v.Settings.IsDeleted() {
 		return nil, err
 	}
+
 	q := &logpb.ListQuery{Kind: logpb.ListQuery_BANS, Of: conv[:]}
 	found, err := queryShards(ctx, []shard.Shard{b.Region.ShardOf(conv)}, q, req.page())
 	if err != nil {
 		return nil, err
 	}
+
 	page := &BanPage{Bans: []Ban{}}
 	found, page.Next = cutPage(found, req.page(), (*logpb.Listed).GetKey)
 	for _, item := range found {

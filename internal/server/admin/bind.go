@@ -49,6 +49,7 @@ func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error)
 	if err := b.checkClock(); err != nil {
 		return result, err
 	}
+
 	old, err := b.Region.Bindings.Binding(ctx, req.User)
 	if err != nil {
 		return result, err
@@ -56,9 +57,11 @@ func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error)
 	result.IsNew = old == nil
 	result.Replaced = state.IsBound(old) &&
 		string(old.GetSubject()) != string(state.HashSubject(result.Issuer, req.Subject))
+
 	if err := b.Region.Bindings.Bind(ctx, req.User, result.Issuer, req.Subject); err != nil || !result.Replaced {
 		return result, err
 	}
+
 	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User}) // the binding has revoked the tokens in one shard only
 	result.Pending, result.Remains = revoked.Pending, revoked.Remains
 	return result, err
@@ -90,6 +93,7 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 	if err := b.checkClock(); err != nil {
 		return result, err
 	}
+
 	if req.Issuer != "" {
 		result.Accounts, err = b.Region.Bindings.UnbindIssuer(ctx, req.Issuer)
 		if err == nil && result.Accounts == 0 {
@@ -98,9 +102,11 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 		}
 		return result, err
 	}
+
 	if err := checkPerson(req.User); err != nil {
 		return result, err
 	}
+
 	old, err := b.Region.Bindings.Binding(ctx, req.User)
 	if err != nil {
 		return result, err
@@ -108,11 +114,13 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 	if !state.IsBound(old) {
 		return result, fmt.Errorf("user: %s is not bound: check the name", req.User)
 	}
+
 	// Revoking first keeps the previous person's clients from binding the account again.
 	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User})
 	if err != nil {
 		return result, err
 	}
+
 	result = UnbindResult{Accounts: 1, Pending: revoked.Pending, Remains: revoked.Remains}
 	return result, b.Region.Bindings.Unbind(ctx, req.User)
 }

@@ -40,11 +40,13 @@ func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 	if err := problem.CheckUser(req.User); err != nil {
 		return list, err
 	}
+
 	bots, err := b.Region.Accounts.Bots(ctx, req.User)
 	if err != nil {
 		return list, err
 	}
 	list.Unknown = len(bots) == 0 && b.isUnknown(ctx, req.User)
+
 	for _, bot := range bots {
 		if bot.GetRemoved() || bot.GetSuspended() {
 			continue
@@ -53,6 +55,7 @@ func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 			return list, err
 		}
 	}
+
 	return list, nil
 }
 
@@ -92,6 +95,7 @@ func (b *Backend) appendUnlessRevoked(ctx context.Context, list []Bot, bot store
 	if err != nil || isRevoked {
 		return list, err
 	}
+
 	listed := Bot{
 		User:    bot.GetUser(),
 		Creator: state.BotCreator(bot.GetUser()),
@@ -103,5 +107,6 @@ func (b *Backend) appendUnlessRevoked(ctx context.Context, list []Bot, bot store
 			listed.Convs = append(listed.Convs, conv.String())
 		}
 	}
+
 	return append(list, listed), nil
 }

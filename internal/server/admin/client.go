@@ -102,6 +102,7 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if err != nil || base.Scheme != "http" || base.Host == "" {
 		return nil, fmt.Errorf("--admin %s: %w", c.URL, ErrInvalidURL)
 	}
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base.JoinPath(r.path).String(), body)
 	if err != nil {
 		return nil, err
@@ -111,6 +112,7 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if c.IsExact {
 		request.Header.Set(exactUserHeader, "true")
 	}
+
 	secret, err := credentialFromEnvironment()
 	if err != nil {
 		return nil, err
@@ -118,6 +120,7 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if secret != "" {
 		request.Header.Set("Authorization", "Bearer "+secret)
 	}
+
 	response, err := cmp.Or(c.HTTP, directClient).Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
@@ -125,10 +128,12 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if user := response.Header.Get(userHeader); user != "" && c.OnResolved != nil {
 		c.OnResolved(user)
 	}
+
 	isNode := response.Header.Get(nodeHeader) != ""
 	if response.StatusCode < 300 && (isNode || !strings.HasPrefix(response.Header.Get("Content-Type"), "text/html")) {
 		return response.Body, nil
 	}
+
 	text, err := io.ReadAll(io.LimitReader(response.Body, 4096))
 	return nil, errors.Join(err, response.Body.Close(), c.explain(r, response, strings.TrimSpace(string(text))))
 }
@@ -148,10 +153,12 @@ func (c *Client) explain(r route, response *http.Response, message string) error
 	case "404 not found", "Client sent an HTTP request to an HTTPS server.": // from package web, and with edge.tls
 		return errors.New("this is the edge.listen port: " + WrongPortHint)
 	}
+
 	isRefusal := response.StatusCode == http.StatusUnprocessableEntity // as from a node of an earlier release
 	if response.Header.Get(nodeHeader) != "" || isRefusal || strings.HasSuffix(message, WrongPortHint) {
 		return errors.New(message)
 	}
+
 	if message == "" || strings.HasPrefix(response.Header.Get("Content-Type"), "text/html") {
 		message = "check that --admin is a node's admin.listen address"
 	}

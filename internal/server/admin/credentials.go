@@ -50,6 +50,7 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 	if file == "" {
 		return nil, nil
 	}
+
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
@@ -58,12 +59,14 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 		return nil, fmt.Errorf(`%s: empty: want one credential per line; generate one with "openssl rand -hex 32"`,
 			file)
 	}
+
 	var all []credential
 	for _, line := range textfile.Lines(string(text)) {
 		fields := credentialFields(line)
 		if len(fields) == 0 {
 			continue
 		}
+
 		c := credential{name: "admin", secret: []byte(fields[len(fields)-1]), readOnly: readOnly}
 		c.line = fmt.Sprintf("%s:%d", file, line.Number)
 		if readOnly {
@@ -72,12 +75,14 @@ func readCredentials(file string, readOnly bool) ([]credential, error) {
 		if len(fields) == 2 {
 			c.name = fields[0]
 		}
+
 		if len(fields) > 2 || len(c.secret) < minCredential {
 			return nil, fmt.Errorf(`%s: want "CREDENTIAL" or "NAME CREDENTIAL", with a credential of at least %d `+
 				`bytes; generate one with "openssl rand -hex 32"`, c.line, minCredential)
 		}
 		all = append(all, c)
 	}
+
 	return all, nil
 }
 

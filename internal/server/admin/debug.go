@@ -56,11 +56,13 @@ type Capture struct {
 func (c *Client) Debug(ctx context.Context, req DebugRequest, handle func(Capture)) error {
 	ctx, cancel := context.WithTimeout(ctx, req.Duration+4*captureGrace+requestTimeout)
 	defer cancel()
+
 	body, err := c.post(ctx, debugRoute, req)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = body.Close() }() // it has been read
+
 	limited := &io.LimitedReader{R: body, N: maxDebugBytes}
 	for lines := json.NewDecoder(limited); ; {
 		var capture Capture
@@ -83,11 +85,13 @@ func (b *Backend) debug(w http.ResponseWriter, r *http.Request) {
 		failWithStatus(w, r, err, http.StatusBadRequest)
 		return
 	}
+
 	nodes, err := b.selectNodes(r.Context(), req.Nodes)
 	if err = errors.Join(req.Check(), err); err != nil {
 		fail(w, r, err)
 		return
 	}
+
 	send := streamLines[Capture](w)
 	collect := func(nodes []string, duration time.Duration) (remaining []string) {
 		ask := func(ctx context.Context, node string) (Capture, error) {
@@ -104,6 +108,7 @@ func (b *Backend) debug(w http.ResponseWriter, r *http.Request) {
 		}
 		return remaining
 	}
+
 	collect(collect(nodes, 0), req.Duration)
 }
 
@@ -118,15 +123,18 @@ func (b *Backend) capture(ctx context.Context, duration time.Duration) Capture {
 	duration = min(duration, MaxDebugDuration)
 	ctx, cancel := context.WithTimeout(ctx, duration+captureGrace)
 	defer cancel()
+
 	if duration > 0 {
 		return b.Nodes.process.Capture(ctx, duration)
 	}
+
 	statuses := make(chan *Status, 1)
 	go func() {
 		s, _ := b.status(ctx, struct{}{}) // it never fails
 		statuses <- &s
 	}()
 	c := b.Nodes.process.Capture(ctx, 0)
+
 	select {
 	case c.Status = <-statuses:
 	case <-time.After(2 * StatusTimeout):

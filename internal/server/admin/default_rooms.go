@@ -72,6 +72,7 @@ func (b *Backend) publicRoomNamed(ctx context.Context, name string) (event.Conv,
 	if name == "" {
 		return event.Conv{}, errors.New("room: missing: want the name or ID of a public room")
 	}
+
 	page, err := b.Region.Rooms.ListAll(ctx, rooms.Query{Text: name})
 	var found []event.Conv
 	for _, room := range page.Rooms {
@@ -79,6 +80,7 @@ func (b *Backend) publicRoomNamed(ctx context.Context, name string) (event.Conv,
 			found = append(found, event.Conv(room.GetConv()))
 		}
 	}
+
 	switch {
 	case err != nil:
 	case len(found) > 1:

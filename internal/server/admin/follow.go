@@ -89,11 +89,13 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 	if req.Shard < 0 || req.Shard >= shards {
 		return page, fmt.Errorf("shard: %d: want 0 to %d", req.Shard, shards-1)
 	}
+
 	if req == (roamersRequest{}) {
 		if err := b.checkHealth(ctx); err != nil {
 			page.Paused = err.Error()
 		}
 	}
+
 	records, next, err := b.Region.Moves.Roamers(ctx, req.Shard, req.After)
 	if err != nil && !errors.Is(err, shard.ErrUnsupported) { // a leader of an earlier version has none
 		return page, err
@@ -103,6 +105,7 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 	} else if req.Shard+1 < shards {
 		page.Next = &roamersRequest{Shard: req.Shard + 1}
 	}
+
 	page.Users, err = b.judgeAll(ctx, records)
 	return page, err
 }
@@ -175,6 +178,7 @@ func (b *Backend) addBots(ctx context.Context, r *Roamer) error {
 	if err != nil {
 		return err
 	}
+
 	r.bots = candidates.People[1:]
 	for _, bot := range r.bots {
 		x, err := b.Region.Moves.Roamer(ctx, bot)
@@ -185,6 +189,7 @@ func (b *Backend) addBots(ctx context.Context, r *Roamer) error {
 			r.Stays = "bot " + bot + " is exempt"
 		}
 	}
+
 	return nil
 }
 
@@ -197,12 +202,14 @@ func (c *Client) Follow(ctx context.Context, r Roamer) error {
 func (b *Backend) follow(ctx context.Context, req moveUserRequest) (none struct{}, _ error) {
 	ctx, cancel := progress.WithTimeout(ctx, followTimeout)
 	defer cancel()
+
 	if err := problem.CheckUser(req.User); err != nil {
 		return none, err
 	}
 	if err := b.checkMayFollow(ctx); err != nil {
 		return none, fmt.Errorf("moves are paused: %w", err)
 	}
+
 	r, err := b.judgeAgain(ctx, req)
 	if err != nil {
 		return none, err
@@ -211,6 +218,7 @@ func (b *Backend) follow(ctx context.Context, req moveUserRequest) (none struct{
 		return none, problem.Errorf(wire.CodeConflict,
 			"%s wouldn't move from %s to %.70q now: list the users again", req.User, b.RegionName, req.To)
 	}
+
 	return none, b.moveRoamer(ctx, r)
 }
 

@@ -40,9 +40,11 @@ func (b *Backend) servicesHere(ctx context.Context) []string {
 func (b *Backend) whyNotTo(ctx context.Context, region string) string {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
+
 	settings, services := b.followSettings.Load(), b.servicesHere(ctx)
 	o, err := offerCall.In(ctx, b, region, struct{}{})
 	isOffered := func(service string) bool { return slices.Contains(o.Services, service) }
+
 	switch lacking := slices.DeleteFunc(services, isOffered); {
 	case o.IsClosed, slices.Contains(settings.ClosedRegions, region):
 		return region + " is closed to arrivals"

@@ -39,6 +39,7 @@ func (b *Backend) CountsVisits(ctx context.Context) bool {
 	if b.checkCalm() != nil {
 		return false
 	}
+
 	c := &b.health
 	c.mu.Lock()
 	isHealthy, isCurrent := c.isHealthy, time.Since(c.checkedAt) < b.settleTime()
@@ -46,6 +47,7 @@ func (b *Backend) CountsVisits(ctx context.Context) bool {
 	if isCurrent {
 		return isHealthy
 	}
+
 	isHealthy = b.checkHealth(ctx) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -80,6 +82,7 @@ func (b *Backend) checkHealthHere(ctx context.Context, _ struct{}) (none struct{
 	if err := errors.Join(b.checkCalm(), b.Cluster.ClockError()); err != nil {
 		return none, err
 	}
+
 	for _, sh := range b.Region.Shards() {
 		switch bootstrap, err := sh.Bootstrap(ctx); {
 		case err != nil:
@@ -90,6 +93,7 @@ func (b *Backend) checkHealthHere(ctx context.Context, _ struct{}) (none struct{
 			return none, errors.New("it is being emptied")
 		}
 	}
+
 	// Links can work while a load balancer or all edge nodes are down.
 	failed, err := b.Latency.FailedProbes(ctx, probesWithin)
 	for _, region := range b.Links.Names() {

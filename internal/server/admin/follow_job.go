@@ -38,6 +38,7 @@ func (b *Backend) FollowUsers(ctx context.Context, jobs *job.Runner) {
 		Delay:      min(interval, 10*time.Minute),
 		MaxBackoff: min(interval, 5*time.Minute),
 	}
+
 	jobs.Leadership.RunPerShard(ctx, len(b.Region.Shards()), func(ctx context.Context, number int) {
 		var movedAt time.Time // a failed round is repeated early, but its moves wait for the next one
 		jobs.Run(ctx, j, func(ctx context.Context) error {
@@ -61,9 +62,11 @@ func (b *Backend) sweepRoamers(ctx context.Context, number int) (due []Roamer, e
 		} else if err != nil {
 			return nil, err
 		}
+
 		if err := b.Region.Moves.ExpireVisits(ctx, records, settings.Period, b.Now()); err != nil {
 			return nil, err
 		}
+
 		if settings.IsOn && len(due) < movesPerRound {
 			found, err := b.dueAmong(ctx, records)
 			if err != nil {
@@ -73,6 +76,7 @@ func (b *Backend) sweepRoamers(ctx context.Context, number int) (due []Roamer, e
 		}
 		job.ReportProgress(ctx)
 	}
+
 	return due[:min(len(due), movesPerRound)], nil
 }
 
@@ -102,6 +106,7 @@ func (b *Backend) followAll(ctx context.Context, due []Roamer) (failure error) {
 			b.Logger.Debug("homes do not follow users now", "err", err)
 			break
 		}
+
 		move := func(ctx context.Context, r Roamer) (struct{}, error) {
 			return struct{}{}, b.followAudited(ctx, moveUserRequest{User: r.User, To: r.To})
 		}
@@ -112,6 +117,7 @@ func (b *Backend) followAll(ctx context.Context, due []Roamer) (failure error) {
 		}
 		job.ReportProgress(ctx)
 	}
+
 	return failure
 }
 
@@ -121,6 +127,7 @@ func (b *Backend) followAudited(ctx context.Context, req moveUserRequest) error 
 	if err != nil || r == nil {
 		return err
 	}
+
 	request, _ := json.Marshal(req) // strings can't fail
 	entry := &logpb.AuditEntry{
 		Time:    b.Now().UnixMicro(),
@@ -135,12 +142,14 @@ func (b *Backend) followAudited(ctx context.Context, req moveUserRequest) error 
 	if err := b.writeAudit(ctx, entry, otherRegionsTimeout); err != nil {
 		return fmt.Errorf("write the audit log: %w", err)
 	}
+
 	finished.IsFinished = true
 	if err = b.moveRoamer(ctx, r); err != nil {
 		finished.Error = auditText(err.Error())
 	} else {
 		b.Logger.Info("moved a user to the region through which they connect", "user", r.User, "home", r.To)
 	}
+
 	if b.writeAudit(ctx, finished, otherRegionsTimeout) != nil {
 		b.writeAuditLater(finished)
 	}

@@ -71,13 +71,16 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 	case rt.limits.has(notSelf) && t.User == c.name && !rt.guard(body):
 		return problem.Errorf(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
+
 	if rt.limits.has(notAdministrator) && checkPerson(t.User) == nil {
 		if err := b.checkNotAdministrator(ctx, t.User); err != nil {
 			return err
 		}
 	}
+
 	conv, err := event.ParseConv(t.Room)
 	if err != nil {
 		return nil // it is missing, invalid, or the name of a public room
@@ -87,6 +90,7 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 			return err
 		}
 	}
+
 	return b.checkIsRoom(ctx, conv)
 }
 
@@ -132,6 +136,7 @@ func (b *Backend) isReported(ctx context.Context, conv event.Conv, message strin
 			if err != nil {
 				return false, err
 			}
+
 			for _, item := range found {
 				if x := item.GetReport(); bytes.Equal(x.GetConv(), conv[:]) && x.GetMessage() == message {
 					return true, nil
@@ -141,5 +146,6 @@ func (b *Backend) isReported(ctx context.Context, conv event.Conv, message strin
 			hasMore = len(found) == MaxPageSize
 		}
 	}
+
 	return false, nil
 }

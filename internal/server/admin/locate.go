@@ -29,12 +29,14 @@ func (b *Backend) locate(ctx context.Context, req userRequest) (Location, error)
 	if err != nil {
 		return Location{}, err
 	}
+
 	status, nodes, err := b.Presence.Locate(ctx, home, req.User)
 	if err != nil {
 		return Location{}, fmt.Errorf(
 			"the home region of %s is %s, which is unreachable from here: use a node in that region (%w)",
 			req.User, home, err)
 	}
+
 	account, err := b.Region.UserShard(req.User).Account(ctx, req.User)
 	return Location{
 		User:        req.User,

@@ -30,6 +30,7 @@ func (c *Client) Measurements(ctx context.Context, since time.Time, handle func(
 		return err
 	}
 	defer func() { _ = body.Close() }() // it has been read
+
 	for in := bufio.NewReader(body); ; {
 		p := &latencypb.RecordPart{}
 		err := protodelim.UnmarshalOptions{MaxSize: -1}.UnmarshalFrom(in, p)
@@ -39,6 +40,7 @@ func (c *Client) Measurements(ctx context.Context, since time.Time, handle func(
 		if err != nil {
 			return fmt.Errorf("read the regions' measurements: %w", err)
 		}
+
 		if err := handle(p); err != nil {
 			return fmt.Errorf("measurements of %s: %w", p.GetRegion(), err)
 		}
@@ -52,6 +54,7 @@ func (b *Backend) measurements(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusBadRequest)
 		return
 	}
+
 	w.Header().Set("Content-Type", "application/octet-stream")
 	out := bufio.NewWriter(w)
 	for _, region := range b.AllRegions() {
@@ -61,9 +64,11 @@ func (b *Backend) measurements(w http.ResponseWriter, r *http.Request) {
 			_, writeErr = protodelim.MarshalTo(out, p)
 			return writeErr
 		}
+
 		if send(&latencypb.RecordPart{}) != nil {
 			return // the client has disconnected
 		}
+
 		err := b.readMeasurements(r.Context(), region, req.Since, func(m *logpb.Measurements) error {
 			return send(&latencypb.RecordPart{Measured: m})
 		})
@@ -74,6 +79,7 @@ func (b *Backend) measurements(w http.ResponseWriter, r *http.Request) {
 			return // the client has disconnected
 		}
 	}
+
 	_ = out.Flush() // the client may have disconnected
 }
 

@@ -61,6 +61,7 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	if err != nil {
 		return nil, err
 	}
+
 	sh := b.Region.ShardOf(conv)
 	v, err := b.Conversation(ctx, conv)
 	if err != nil || v == nil || v.Kind != event.ConvRoom {
@@ -70,10 +71,12 @@ func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberP
 	if !isCurrent || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, nil
 	}
+
 	found, err := sh.Members(ctx, conv, "", req.After, req.page().size())
 	if err != nil {
 		return nil, err
 	}
+
 	page := &MemberPage{Members: []Member{}}
 	for _, m := range found.List {
 		page.Members = append(page.Members, Member{m.User, m.Home, m.Role})

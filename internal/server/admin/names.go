@@ -23,18 +23,21 @@ func (b *Backend) resolveUser(w http.ResponseWriter, r *http.Request, body []byt
 	if typed == "" || r.Header.Get(exactUserHeader) == "true" {
 		return body, nil
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), listTimeout)
 	defer cancel()
 	user, err := b.Region.Bindings.ResolveUser(ctx, typed)
 	if err != nil || user == typed {
 		return body, err
 	}
+
 	var fields map[string]json.RawMessage
 	if err := json.Unmarshal(body, &fields); err != nil {
 		return body, err
 	}
 	maps.DeleteFunc(fields, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "user") })
 	fields["user"], _ = json.Marshal(user) // a string can't fail
+
 	w.Header().Set(userHeader, user)
 	return json.Marshal(fields)
 }

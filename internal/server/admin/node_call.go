@@ -76,6 +76,7 @@ func (c nodeCall[Request, Response]) on(
 	if node == b.Node {
 		return c.run(b, ctx, req), nil
 	}
+
 	request, err := json.Marshal(req)
 	if err != nil {
 		return resp, err
@@ -84,6 +85,7 @@ func (c nodeCall[Request, Response]) on(
 	if err != nil {
 		return resp, fmt.Errorf("it is stopped or unreachable: %w", err)
 	}
+
 	reply := &adminpb.CallReply{}
 	switch s := status.Convert(conn.Invoke(ctx, c.method, &adminpb.CallRequest{Json: request}, reply)); s.Code() {
 	case codes.OK:

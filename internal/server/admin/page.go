@@ -65,6 +65,7 @@ func queryShards(
 	if err := req.check(); err != nil {
 		return nil, err
 	}
+
 	q.Words, q.After = strings.Fields(strings.ToLower(req.Query)), req.After
 	q.Limit = uint32(req.size() + 1)
 	list := func(ctx context.Context, sh shard.Shard) ([]*logpb.Listed, error) { return sh.List(ctx, q) }
@@ -72,6 +73,7 @@ func queryShards(
 	if err != nil {
 		return nil, err
 	}
+
 	all := slices.Concat(found...)
 	slices.SortFunc(all, func(a, b *logpb.Listed) int { return strings.Compare(a.GetKey(), b.GetKey()) })
 	return all[:min(len(all), req.size()+1)], nil

@@ -28,10 +28,12 @@ func firstAnswer[Request, Value any](
 ) (*Value, error) {
 	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()
+
 	value, err := c.In(ctx, b, b.RegionName, req)
 	if value != nil || err != nil {
 		return value, err
 	}
+
 	for _, a := range c.Everywhere(ctx, listTimeout, b, req) {
 		if a.Value != nil {
 			return a.Value, nil
@@ -40,6 +42,7 @@ func firstAnswer[Request, Value any](
 			err = problem.RoomUnreachable(a.From)
 		}
 	}
+
 	return nil, err
 }
 

@@ -73,20 +73,24 @@ func (b *Backend) candidatesOfRegion(ctx context.Context, req RehomeRequest) (c 
 	if req.From != b.RegionName {
 		return c, fmt.Errorf("from: this node is in %s: use a node in %q", b.RegionName, req.From)
 	}
+
 	if !req.Dry { // before the users are read, so that none is missed
 		if c.IncludesNew, err = b.Region.Homes.SetNewUsersHome(ctx, req.To); err != nil {
 			return c, err
 		}
 	}
+
 	people, moved, err := b.Region.Moves.UsersToMove(ctx, req.To)
 	if err != nil {
 		return c, err
 	}
 	people, moved = slices.DeleteFunc(people, probe.IsUser), slices.DeleteFunc(moved, probe.IsUser)
+
 	if req.Dry {
 		c.People, c.Refused, err = b.withinZones(ctx, people, req.To)
 		return c, err
 	}
+
 	c.People, c.Moved = slices.Concat(people, moved), moved
 	return c, nil
 }
@@ -118,6 +122,7 @@ func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCa
 	if home != b.RegionName && home != to && !b.Region.Moves.HasVanished(home) {
 		return MoveCandidates{}, fmt.Errorf("the home region of %s is %s: use a node in that region", user, home)
 	}
+
 	c := MoveCandidates{People: []string{user}}
 	for _, shard := range b.Region.Shards() {
 		views, err := shard.Conversations(ctx, user, 0)
@@ -126,6 +131,7 @@ func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCa
 		}
 		c.Conversations += len(views)
 	}
+
 	bots, err := b.Region.UserShard(user).Bots(ctx, user)
 	for _, bot := range bots { // including removed ones, whose names their creator can reuse
 		home, homeErr := b.Region.Homes.Home(ctx, bot.GetUser())
@@ -134,6 +140,7 @@ func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCa
 			c.People = append(c.People, bot.GetUser())
 		}
 	}
+
 	for _, name := range c.People { // none of them moves unless all can
 		if err == nil && home != to {
 			err = b.Region.Moves.CheckMove(ctx, name, to)
@@ -173,6 +180,7 @@ func (c *Client) move(ctx context.Context, user, to string, onStage func(homes.S
 		return err
 	}
 	defer func() { _ = body.Close() }() // it has been read
+
 	for lines, last := json.NewDecoder(body), (moveStatus{}); ; {
 		switch err := lines.Decode(&last); {
 		case errors.Is(err, io.EOF) && last.Stage == homes.Done:
@@ -208,6 +216,7 @@ func (c *Client) MoveAll(ctx context.Context, candidates MoveCandidates, to stri
 	for _, user := range candidates.Moved {
 		movedBefore[user] = true
 	}
+
 	var (
 		moves     errgroup.Group
 		mu        sync.Mutex
@@ -215,6 +224,7 @@ func (c *Client) MoveAll(ctx context.Context, candidates MoveCandidates, to stri
 		remaining = len(candidates.People)
 	)
 	moves.SetLimit(parallelMoves)
+
 	for _, user := range candidates.People {
 		if ctx.Err() != nil {
 			break
@@ -225,12 +235,14 @@ func (c *Client) MoveAll(ctx context.Context, candidates MoveCandidates, to stri
 				defer mu.Unlock()
 				progress.Stage(user, stage)
 			})
+
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
 				errs = append(errs, fmt.Errorf("%s: %w", user, err))
 				return nil
 			}
+
 			remaining--
 			if !movedBefore[user] {
 				progress.Moved(user)
@@ -238,10 +250,12 @@ func (c *Client) MoveAll(ctx context.Context, candidates MoveCandidates, to stri
 			return nil
 		})
 	}
+
 	_ = moves.Wait() // the errors are in errs
 	if remaining == 0 {
 		return nil
 	}
+
 	users := "users"
 	if remaining == 1 {
 		users = "user"

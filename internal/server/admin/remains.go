@@ -22,12 +22,14 @@ func (b *Backend) remains(ctx context.Context, user string) *Remains {
 	if state.IsBot(user) {
 		return nil
 	}
+
 	bots, botsErr := b.Region.Accounts.Bots(ctx, user)
 	isAdministrator, roleErr := b.Region.Logins.IsAdministrator(ctx, user)
 	l, err := b.Region.Logins.Get(ctx, user)
 	if botsErr != nil || roleErr != nil || (err != nil && !errors.Is(err, accounts.ErrNoAccount)) {
 		return nil
 	}
+
 	r := &Remains{IsAdministrator: isAdministrator}
 	if err == nil && l.User == user {
 		r.HasPassword, r.Passkeys, r.HasEmail = l.PasswordHash != "", len(l.Passkeys), l.Email != ""
@@ -37,5 +39,6 @@ func (b *Backend) remains(ctx context.Context, user string) *Remains {
 			r.SuspendedBots = append(r.SuspendedBots, bot.GetUser())
 		}
 	}
+
 	return r
 }

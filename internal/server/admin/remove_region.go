@@ -51,6 +51,7 @@ func (c *Client) RemoveRegion(
 		return nil, err
 	}
 	defer func() { _ = body.Close() }() // it has been read
+
 	for lines := json.NewDecoder(body); ; {
 		var s removalStatus
 		switch err := lines.Decode(&s); {
@@ -121,10 +122,12 @@ func (b *Backend) moveFiles(ctx context.Context, req RemovalRequest, result *Rem
 func (b *Backend) checkReaders(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
+
 	status := b.Report.Region(ctx)
 	behind := func(reader string, rows uint64, why string) error {
 		return errors.New(strings.TrimSuffix(fmt.Sprintf("%s is %d rows behind: %s", reader, rows, why), ": "))
 	}
+
 	if len(status.Shards) != len(b.Region.Shards()) {
 		return errors.New("the voters are not responding")
 	}
@@ -136,10 +139,12 @@ func (b *Backend) checkReaders(ctx context.Context) error {
 			return behind("the database", s.Backlog.Rows, s.Backlog.Why)
 		}
 	}
+
 	for _, x := range status.Exports {
 		if x.Rows > 0 || x.Why != "" {
 			return behind("export target "+x.Target, x.Rows, x.Why)
 		}
 	}
+
 	return nil
 }

@@ -127,6 +127,7 @@ func (p *reportPage) get(ctx context.Context, period int) ([]byte, error) {
 	if r := p.cached(period); r != nil {
 		return r.html, r.err
 	}
+
 	select {
 	case p.waiters <- struct{}{}:
 		defer func() { <-p.waiters }()
@@ -141,9 +142,11 @@ func (p *reportPage) get(ctx context.Context, period int) ([]byte, error) {
 	case <-ctx.Done():
 		return nil, ctx.Err()
 	}
+
 	if r := p.cached(period); r != nil { // the previous request has computed it
 		return r.html, r.err
 	}
+
 	html, work, err := p.render(ctx, reportPeriods[period])
 	if ctx.Err() == nil {
 		reuse := max(reportPeriods[period].refresh, reportReuse*work)
@@ -166,6 +169,7 @@ func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []by
 	now := time.Now().UTC()
 	from := now.Add(-period.length)
 	builder := sloreport.New(sloreport.Config{Objectives: p.objectives, From: from, To: now})
+
 	var mu sync.Mutex // guards builder and work
 	add := func(part *latencypb.RecordPart) error {
 		mu.Lock()
@@ -175,6 +179,7 @@ func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []by
 		work += time.Since(start)
 		return err
 	}
+
 	read := func(ctx context.Context, region string) error {
 		last := &latencypb.RecordPart{Region: region}
 		if err := p.readRegion(ctx, region, from, add); err != nil {
@@ -187,6 +192,7 @@ func (p *reportPage) render(ctx context.Context, period reportPeriod) (html []by
 		return nil, work, fmt.Errorf("the report took longer than %v: choose a shorter period, "+
 			"or run parley slo report --since %s", reportTimeout, period.name)
 	}
+
 	var page bytes.Buffer
 	start := time.Now()
 	live := sloreport.Live{Periods: reportPeriodNames(), Period: period.name, Refresh: period.refresh}
@@ -200,6 +206,7 @@ func (p *reportPage) readRegion(
 ) error {
 	ctx, silence := progress.WithTimer(ctx, regionSilence)
 	defer silence.Cancel()
+
 	err := p.read(ctx, region, since, func(m *logpb.Measurements) error {
 		silence.Pause()
 		defer silence.Restart()

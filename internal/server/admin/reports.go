@@ -98,10 +98,12 @@ func (b *Backend) reports(ctx context.Context, req ReportsRequest) (page Message
 	if req.Resolved {
 		kind = logpb.ListQuery_CLOSED_REPORTS
 	}
+
 	found, err := queryShards(ctx, b.Region.Shards(), reportsQuery(ctx, kind), selected)
 	if err != nil {
 		return page, err
 	}
+
 	found, page.Next = cutPage(found, selected, (*logpb.Listed).GetKey)
 	page.Reports = make([]MessageReport, len(found))
 	var reads sync.WaitGroup
@@ -109,6 +111,7 @@ func (b *Backend) reports(ctx context.Context, req ReportsRequest) (page Message
 		reads.Go(func() { page.Reports[i] = b.describeReport(ctx, item.GetReport()) })
 	}
 	reads.Wait()
+
 	return page, nil
 }
 
@@ -125,11 +128,13 @@ func (b *Backend) describeReport(ctx context.Context, x *logpb.Report) MessageRe
 		ResolvedBy: x.GetResolvedBy(),
 		ResolvedAt: fromMillis(x.GetResolvedAt()),
 	}
+
 	message, err := firstAnswer(ctx, b, reportedCall, x)
 	if message == nil && err == nil && x.GetHasText() { // the message may have outlived the reporter's text
 		x.HasText = false
 		message, err = firstAnswer(ctx, b, reportedCall, x)
 	}
+
 	if isGone := message == nil || message.Content == contentDeleted; isGone && x.GetIsKept() && x.GetOutcome() == "" {
 		switch kept, keptErr := firstAnswer(ctx, b, keptTextCall, x); {
 		case kept != nil:
@@ -139,6 +144,7 @@ func (b *Backend) describeReport(ctx context.Context, x *logpb.Report) MessageRe
 			message, err = nil, keptErr
 		}
 	}
+
 	switch {
 	case message != nil:
 		r.ReportedMessage = *message
@@ -158,11 +164,13 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	if err != nil {
 		return nil, err
 	}
+
 	sh := b.Region.ShardOf(conv)
 	v, err := b.Conversation(ctx, conv)
 	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
 		return nil, err
 	}
+
 	m := &ReportedMessage{RoomName: v.Name, Direct: v.Kind == event.ConvDM, Content: contentDeleted}
 	if x.GetOutcome() != "" {
 		m.Content = contentClosed
@@ -170,6 +178,7 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	if x.GetOutcome() != "" || v.Settings.IsDeleted() {
 		return m, nil
 	}
+
 	events, err := sh.Reported(ctx, x)
 	switch {
 	case err != nil:
@@ -182,16 +191,19 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	case conv.IsEncrypted():
 		return withReportersText(ctx, sh, x, m)
 	}
+
 	events, err = b.Region.History.WithContent(ctx, events)
 	if err != nil || slices.ContainsFunc(events, history.IsLost) {
 		return nil, err
 	}
+
 	message, version := events[0], events[len(events)-1]
 	m.Content, m.Sent = ContentAvailable, fromMillis(message.Stamp.TS)
 	m.Text, m.Forwarded = version.Text, message.Forwarded
 	for _, f := range message.Files {
 		m.Files = append(m.Files, ReportedFile{Name: f.Name, Type: f.Type, Size: f.Size})
 	}
+
 	current, err := sh.Messages(ctx, conv, []event.ID{message.ID()}, "")
 	m.Edited = len(current) > 0 && current[len(current)-1].ID() != version.ID()
 	return m, err
@@ -204,15 +216,18 @@ func (b *Backend) keptTextHere(ctx context.Context, x *logpb.Report) (*ReportedM
 	if err != nil {
 		return nil, err
 	}
+
 	v, err := b.Conversation(ctx, conv)
 	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) ||
 		x.GetSent() < v.ExpiredBefore {
 		return nil, err
 	}
+
 	text, err := reportedText(ctx, b.Region.ShardOf(conv), x)
 	if text == "" {
 		return nil, err
 	}
+
 	return &ReportedMessage{
 		RoomName:  v.Name,
 		Direct:    v.Kind == event.ConvDM,

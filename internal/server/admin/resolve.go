@@ -63,10 +63,12 @@ func (b *Backend) resolve(ctx context.Context, req resolveRequest) (none struct{
 	if req.Outcome != outcomeDismissed && req.Outcome != outcomeResolved && req.Outcome != outcomeDeleted {
 		return none, fmt.Errorf("outcome: %.80q: want dismissed, resolved or deleted", req.Outcome)
 	}
+
 	q := reportsQuery(ctx, logpb.ListQuery_REPORT)
 	if q.Of, err = hex.DecodeString(req.Report); err != nil || req.Report == "" {
 		return none, fmt.Errorf("report: %.80q: want an ID from the list of reports", req.Report)
 	}
+
 	conv := shard.ToConv(q.GetOf()) // with which the ID begins
 	found, err := b.Region.ShardOf(conv).List(ctx, q)
 	switch {
@@ -77,6 +79,7 @@ func (b *Backend) resolve(ctx context.Context, req resolveRequest) (none struct{
 	case req.Outcome == outcomeDeleted:
 		return b.deleteMessage(ctx, messageRequest{conv.String(), found[0].GetReport().GetMessage()})
 	}
+
 	return none, b.closeReports(ctx, conv, found[0].GetReport().GetMessage(), req.Outcome)
 }
 
@@ -96,13 +99,16 @@ func (b *Backend) deleteMessage(ctx context.Context, req messageRequest) (none s
 	if err != nil {
 		return none, err
 	}
+
 	region, err := currentAnswer(ctx, b, conv, followsCall, req)
 	if region == nil {
 		return none, cmp.Or(err, problem.NoRoom(b.RegionName))
 	}
+
 	if _, err := deleteMessageCall.In(ctx, b, *region, req); err != nil {
 		return none, err
 	}
+
 	if callerOf(ctx).isAdministrator { // who must not close the reports about themselves
 		if isReported, err := b.isReported(ctx, conv, req.Message); !isReported {
 			return none, err

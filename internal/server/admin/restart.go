@@ -92,6 +92,7 @@ func (b *Backend) processes(ctx context.Context, req nodesRequest) ([]ProcessSta
 	if len(req.Nodes) > 0 {
 		nodes = slices.DeleteFunc(nodes, func(node string) bool { return !slices.Contains(req.Nodes, node) })
 	}
+
 	ask := func(ctx context.Context, node string) (ProcessState, error) {
 		return describeCall.on(ctx, b, node, struct{}{})
 	}
@@ -103,6 +104,7 @@ func (b *Backend) processes(ctx context.Context, req nodesRequest) ([]ProcessSta
 		}
 		all = append(all, a.Value)
 	}
+
 	return all, nil
 }
 
@@ -111,6 +113,7 @@ func (b *Backend) checkRestarts(ctx context.Context, req nodesRequest) (RestartR
 	if err != nil {
 		return RestartReply{}, err
 	}
+
 	ask := func(ctx context.Context, node string) (RestartReply, error) {
 		return restartCall.on(ctx, b, node, restartOrder{IsDryRun: true})
 	}
@@ -123,6 +126,7 @@ func (b *Backend) checkRestarts(ctx context.Context, req nodesRequest) (RestartR
 			refusals = append(refusals, a.From+": "+strings.TrimSpace(line))
 		}
 	}
+
 	return RestartReply{strings.Join(refusals, "\n")}, nil
 }
 
@@ -196,11 +200,13 @@ func (b *Backend) awaitGates(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+
 		for _, p := range all {
 			if p.IsRestarting && p.Node != b.Node {
 				return fmt.Errorf("%s is restarting: %w", p.Node, ErrOtherRestart)
 			}
 		}
+
 		closed := slices.IndexFunc(all, func(p ProcessState) bool { return p.Why != "" })
 		if closed < 0 {
 			return ctx.Err()

@@ -60,6 +60,7 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 	if err := page.check(); err != nil {
 		return list, err
 	}
+
 	q := &logpb.RetentionQuery{Limit: uint32(page.size() + 1)}
 	if q.Conv, err = optionalRoom("room", req.Room); err != nil {
 		return list, err
@@ -67,15 +68,18 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 	if q.After, err = optionalRoom("after", req.After); err != nil {
 		return list, err
 	}
+
 	found, err := retention.Read(ctx, b.Region.Shards(), q)
 	if err != nil {
 		return list, err
 	}
+
 	list = RetentionList{Installation: b.periodOf(found.GetInstallation()), Rooms: []RetentionPeriod{}}
 	policies, next := cutPage(found.GetRooms(), page, func(policy *logpb.Retention) string {
 		return shard.ToConv(policy.GetConv()).String()
 	})
 	list.Next = next
+
 	for _, policy := range policies {
 		conv, period := shard.ToConv(policy.GetConv()), b.periodOf(policy)
 		view, err := b.Conversation(ctx, conv)
@@ -85,12 +89,14 @@ func (b *Backend) retention(ctx context.Context, req RetentionRequest) (list Ret
 		if view != nil && view.Settings.IsDeleted() {
 			continue
 		}
+
 		period.Room = conv.String()
 		if view != nil {
 			period.Name = view.Name
 		}
 		list.Rooms = append(list.Rooms, period)
 	}
+
 	return list, nil
 }
 
@@ -158,6 +164,7 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 	if err = cmp.Or(err, b.checkClock()); err != nil {
 		return result, err
 	}
+
 	old, err := retention.Read(ctx, b.Region.Shards(), &logpb.RetentionQuery{Conv: policy.GetConv(), Limit: 1})
 	if err != nil {
 		return result, err
@@ -166,13 +173,16 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 	if req.Inherit {
 		result.Days = old.GetInstallation().GetDays()
 	}
+
 	if err := b.Region.Peers.CheckVersions(state.VersionRetention); err != nil && result.Days > 0 {
 		return result, problem.Errorf(wire.CodeUnsupported, "Retention is %v.", err)
 	}
+
 	exists := b.previewRetention(ctx, policy, &result)
 	if req.Room != "" && len(old.GetRooms()) > 0 { // its period can be changed while its regions are unreachable
 		policy.Zone, exists = old.GetRooms()[0].GetZone(), true
 	}
+
 	switch {
 	case req.Room != "" && !exists && len(result.Pending) > 0:
 		return result, fmt.Errorf("%w: room %s may be in %s, which isn't responding",
@@ -187,9 +197,11 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 			"This permanently deletes old messages and their files (at least %d now). Confirm to continue.",
 			result.Messages)
 	}
+
 	if err := retention.Set(ctx, b.Region.Shards(), policy); err != nil {
 		return result, err
 	}
+
 	list, err := b.retention(ctx, RetentionRequest{Room: req.Room, Limit: 1})
 	switch {
 	case req.Room == "":
@@ -222,6 +234,7 @@ func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention,
 	if result.Days > 0 {
 		req.Before = b.Cluster.Time().UTC().AddDate(0, 0, -int(result.Days)).UnixMilli()
 	}
+
 	for _, a := range previewRetentionCall.Everywhere(ctx, otherRegionsTimeout, b, req) {
 		if a.Err != nil {
 			why := a.Err.Error() + ". The region enforces the previous period until it is reachable"
@@ -233,6 +246,7 @@ func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention,
 			hasRoom, result.Name, policy.Zone = true, a.Value.Name, a.Value.Zone
 		}
 	}
+
 	sortPending(result.Pending)
 	return hasRoom
 }

@@ -56,10 +56,12 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	if err := b.checkClock(); err != nil {
 		return result, err
 	}
+
 	revocation := &logpb.Revocation{TokenId: req.TokenID}
 	if expiry := b.SignIn.LastTokenExpiry(); !expiry.IsZero() {
 		revocation.Expires = expiry.UnixMilli()
 	}
+
 	var nextSecond time.Time
 	if req.TokenID != "" {
 		if err := state.CheckTokenID(req.TokenID); err != nil {
@@ -74,11 +76,13 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 		nextSecond = time.Now().Add(upto.Add(time.Second).Sub(now))
 		revocation.User, revocation.Upto, result.Upto = req.User, upto.Unix(), &upto
 	}
+
 	if err := b.Region.Accounts.Revoke(ctx, revocation); errors.Is(err, accounts.ErrPending) {
 		result.Pending = []PendingRegion{{Region: b.RegionName, Why: err.Error()}}
 	} else if err != nil {
 		return result, err
 	}
+
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
 	for name, err := range b.Region.Peers.VersionErrors(othersCtx, state.VersionRevocations) {
@@ -86,15 +90,18 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: err.Error(), Again: again})
 	}
 	sortPending(result.Pending)
+
 	if req.TokenID != "" {
 		return result, nil
 	}
+
 	result.Unknown = b.isUnknown(othersCtx, req.User)
 	bots, _ := b.bots(othersCtx, userRequest{req.User}) // only for a hint
 	for _, bot := range bots.Bots {
 		result.Bots = append(result.Bots, bot.User)
 	}
 	result.Remains = b.remains(ctx, req.User)
+
 	// A token's issue time has whole seconds. After this wait, new tokens are later than the revocation.
 	retry.Sleep(ctx, time.Until(nextSecond))
 	return result, nil

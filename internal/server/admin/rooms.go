@@ -47,8 +47,10 @@ func (b *Backend) rooms(ctx context.Context, req PageRequest) (RoomPage, error) 
 	if err := req.check(); err != nil {
 		return RoomPage{}, err
 	}
+
 	q := rooms.Query{Scope: logpb.RoomsQuery_ALL, Text: req.Query, After: req.After, Limit: req.size()}
 	found, err := b.Region.Rooms.List(ctx, q)
+
 	page := RoomPage{Rooms: []Room{}, Page: Page{Next: found.Next, Unreachable: found.Unreachable}}
 	page.Incomplete = found.IsCutShort
 	for _, x := range found.Rooms {
@@ -64,6 +66,7 @@ func (b *Backend) rooms(ctx context.Context, req PageRequest) (RoomPage, error) 
 			Default:      x.GetSettings().IsDefault(),
 		})
 	}
+
 	return page, err
 }
 
@@ -130,6 +133,7 @@ func (b *Backend) setRole(ctx context.Context, req SetRoleRequest) (none struct{
 	if err != nil {
 		return none, err
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	return none, b.Region.Rooms.SetRole(ctx, conv, req.User, req.Role)

@@ -149,6 +149,7 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
 	body, err := b.resolveUser(w, r, body)
 	restoreRequest(r, body)
+
 	run := func(w http.ResponseWriter, r *http.Request) {
 		if err == nil {
 			err = b.checkLimits(r.Context(), rt, body)
@@ -159,6 +160,7 @@ func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body [
 		}
 		rt.handler(b, w, r)
 	}
+
 	if rt.guard(body) {
 		run(w, r)
 	} else {

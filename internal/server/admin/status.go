@@ -186,6 +186,7 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 		} else {
 			s.LagRows = &l.Lag
 		}
+
 		all = append(all, s)
 	}
 	return all

@@ -41,6 +41,7 @@ func (b *Backend) setTeam(ctx context.Context, req setTeamRequest) (none struct{
 	if req.Name == nil && req.Logo == nil {
 		return none, errors.New("name: missing: want a name, a logo or both")
 	}
+
 	if req.Name != nil {
 		x.Name = strings.TrimSpace(*req.Name)
 		if len(x.GetName()) > event.MaxDisplayName || strings.ContainsFunc(x.GetName(), accounts.IsInvisible) {
@@ -50,6 +51,7 @@ func (b *Backend) setTeam(ctx context.Context, req setTeamRequest) (none struct{
 			return none, fmt.Errorf("name: %+q is invisible: want a letter, a digit or a symbol", x.GetName())
 		}
 	}
+
 	if req.Logo != nil {
 		if len(*req.Logo) > event.MaxPicture {
 			return none, fmt.Errorf("logo of %d bytes: want up to %d", len(*req.Logo), event.MaxPicture)
@@ -58,5 +60,6 @@ func (b *Backend) setTeam(ctx context.Context, req setTeamRequest) (none struct{
 			return none, fmt.Errorf("logo: %w", err)
 		}
 	}
+
 	return none, b.Region.Directory.SetTeam(ctx, x)
 }

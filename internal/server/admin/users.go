@@ -65,6 +65,7 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 	if err := req.check(); err != nil {
 		return page, err
 	}
+
 	answers, byName := usersCall.Everywhere(ctx, listTimeout+activityTimeout, b, req), make(map[string]knownUser)
 	for _, a := range answers {
 		if a.Err != nil {
@@ -77,6 +78,7 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 	if len(page.Unreachable) == len(answers) {
 		return page, answers[0].Err
 	}
+
 	var names []string
 	names, page.Next = cutPage(slices.Sorted(maps.Keys(byName)), req, strings.Clone)
 	for _, name := range names {
@@ -103,15 +105,18 @@ func (b *Backend) usersHere(ctx context.Context, req PageRequest) ([]knownUser, 
 	if err != nil {
 		return nil, err
 	}
+
 	owners, err := b.usersWithAddress(ctx, req)
 	if err != nil {
 		return nil, err
 	}
 	found = append(found, owners...) // users sorts them, and merges duplicates
+
 	administrators, err := b.Region.Logins.Administrators(ctx)
 	if err != nil {
 		return nil, err
 	}
+
 	users := make([]knownUser, len(found))
 	for i, item := range found {
 		x := item.GetUser()
@@ -127,6 +132,7 @@ func (b *Backend) usersHere(ctx context.Context, req PageRequest) ([]knownUser, 
 			users[i].LastSeen = time.UnixMilli(x.GetLastSeen()).UTC()
 		}
 	}
+
 	b.addActivity(ctx, users)
 	return users, nil
 }
@@ -136,10 +142,12 @@ func (b *Backend) usersWithAddress(ctx context.Context, req PageRequest) (found 
 	if !strings.Contains(req.Query, "@") {
 		return nil, nil
 	}
+
 	owners, err := b.Region.Logins.FindByEmail(ctx, strings.TrimSpace(req.Query))
 	if err != nil {
 		return nil, err
 	}
+
 	for _, l := range owners {
 		last := len(l.User) - 1
 		justBefore := l.User[:last] + string([]byte{l.User[last] - 1, unicode.MaxASCII}) // user names are ASCII
@@ -152,6 +160,7 @@ func (b *Backend) usersWithAddress(ctx context.Context, req PageRequest) (found 
 			found = append(found, page[0])
 		}
 	}
+
 	return found, nil
 }
 
@@ -159,6 +168,7 @@ func (b *Backend) usersWithAddress(ctx context.Context, req PageRequest) (found 
 func (b *Backend) addActivity(ctx context.Context, users []knownUser) {
 	ctx, cancel := context.WithTimeout(ctx, activityTimeout)
 	defer cancel()
+
 	var served []string
 	lost := b.Region.Failovers.Lost()
 	for _, u := range users {
@@ -167,6 +177,7 @@ func (b *Backend) addActivity(ctx context.Context, users []knownUser) {
 		}
 	}
 	online, _ := b.Presence.Online(ctx, served)
+
 	var usages errgroup.Group
 	usages.SetLimit(parallelUsages)
 	for i := range users {
@@ -183,5 +194,6 @@ func (b *Backend) addActivity(ctx context.Context, users []knownUser) {
 			return err
 		})
 	}
+
 	_ = usages.Wait() // the storage of some users stays unknown
 }

@@ -55,6 +55,7 @@ func (c *Client) AddVoter(ctx context.Context, node string) (Voters, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for lastResponse := time.Now(); !voters.HasVote(node); {
 		if s, err := c.Status(ctx); err == nil && s.Placement != nil {
 			break
@@ -62,6 +63,7 @@ func (c *Client) AddVoter(ctx context.Context, node string) (Voters, error) {
 		if !retry.Sleep(ctx, votePollInterval) {
 			return nil, fmt.Errorf("%s cannot vote yet: it is still catching up", node)
 		}
+
 		// A new vote can cause an election, during which no node knows the voters. So errors are tolerated for a while.
 		switch current, err := c.Voters(ctx, VotersChange{}); {
 		case err == nil:
@@ -70,6 +72,7 @@ func (c *Client) AddVoter(ctx context.Context, node string) (Voters, error) {
 			return nil, fmt.Errorf("%s cannot vote yet: %w", node, err)
 		}
 	}
+
 	return voters, nil
 }
 
@@ -96,6 +99,7 @@ func (c *Client) WaitUntilRemoved(ctx context.Context, node string, progress fun
 			wasLeaving, lastResponse = v.Leaving, time.Now()
 			progress(s.Placement)
 		}
+
 		if !retry.Sleep(ctx, drainPollInterval) {
 			return fmt.Errorf("%s is still leaving: keep it running until parley status no longer lists it as a voter",
 				node)

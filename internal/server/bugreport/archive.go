@@ -34,6 +34,7 @@ func Write(ctx context.Context, w io.Writer, api *admin.Client, req admin.DebugR
 	a := &archive{out: tar.NewWriter(compressed), began: time.Now().UTC().Truncate(time.Second)}
 	statusCtx, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
+
 	pending := map[string]string{} // by node, what has not arrived
 	s, statusErr := api.Status(statusCtx)
 	if statusErr != nil {
@@ -48,6 +49,7 @@ func Write(ctx context.Context, w io.Writer, api *admin.Client, req admin.DebugR
 		}
 		a.addStatus("", &s)
 	}
+
 	err := api.Debug(ctx, req, func(c admin.Capture) {
 		if c.Why != "" {
 			a.gaps = append(a.gaps, Gap{cmp.Or(pending[c.Node], c.Node), c.Why})
@@ -65,6 +67,7 @@ func Write(ctx context.Context, w io.Writer, api *admin.Client, req admin.DebugR
 		what := strings.Join(slices.Sorted(maps.Values(pending)), ", ")
 		a.gaps = append(a.gaps, Gap{cmp.Or(what, "other nodes"), err.Error()})
 	}
+
 	a.addReadme(req.Duration)
 	return a.gaps, errors.Join(a.err, a.out.Close(), compressed.Close())
 }

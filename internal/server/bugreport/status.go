@@ -145,6 +145,7 @@ func settingOf(key string) string {
 		if section.Kind() != reflect.Struct {
 			break
 		}
+
 		fields := reflect.VisibleFields(section)
 		i := slices.IndexFunc(fields, func(f reflect.StructField) bool {
 			tag, _, _ := strings.Cut(f.Tag.Get("yaml"), ",")
@@ -153,7 +154,9 @@ func settingOf(key string) string {
 		if i < 0 {
 			break
 		}
+
 		known, section = append(known, name), fields[i].Type
 	}
+
 	return strings.Join(known, ".")
 }

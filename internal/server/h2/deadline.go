@@ -79,6 +79,7 @@ func (d *deadline) close() { d.update(func() { d.isClosed = true }) }
 func (d *deadline) update(change func()) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
+
 	change()
 	if d.timer != nil {
 		d.timer.Stop()
@@ -86,6 +87,7 @@ func (d *deadline) update(change func()) {
 	if !d.isWaiting || d.isClosed || d.at.IsZero() {
 		return
 	}
+
 	left := time.Until(d.at)
 	left = max(left, min(d.traffic.busyFor(), left+d.grace))
 	switch {

@@ -39,10 +39,12 @@ func Configure(s *http.Server) {
 		MaxReceiveBufferPerConnection: connectionWindow,
 		WriteByteTimeout:              writeGap, // a stream can't be reset while its connection is blocked
 	}
+
 	s.ConnContext = func(ctx context.Context, socket net.Conn) context.Context {
 		c := &connection{socket: socket, in: traffic{maxGap: readGap}, out: traffic{maxGap: writeGap}}
 		return context.WithValue(ctx, connectionKey{}, c)
 	}
+
 	next := s.Handler
 	s.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		c := r.Context().Value(connectionKey{}).(*connection)
@@ -50,14 +52,17 @@ func Configure(s *http.Server) {
 			socket.unused.Stop()
 			r.TLS = socket.state
 		}
+
 		if r.ProtoMajor != 2 {
 			next.ServeHTTP(w, r)
 			return
 		}
+
 		// Otherwise a small response would wait behind megabytes of a download.
 		c.prepare.Do(func() { transport.LimitUnsent(c.socket, 2*frameBytes) })
 		isExtra := c.streams.Add(1) > 1
 		defer c.streams.Add(-1)
+
 		stream := newStream(w, r, c, s)
 		defer stream.end()
 		if r.ContentLength != 0 {
@@ -65,6 +70,7 @@ func Configure(s *http.Server) {
 			stop := context.AfterFunc(r.Context(), func() { _ = stream.body.Close() })
 			defer stop()
 		}
+
 		r = r.WithContext(context.WithValue(r.Context(), extraKey{}, isExtra))
 		r.Body = stream.body
 		next.ServeHTTP(stream, r)

@@ -27,6 +27,7 @@ func (b BackupCheck) Run(ctx context.Context) (*backup.Report, error) {
 	if err := loaded.readEncryptionKeys(c.Encryption); err != nil {
 		return nil, err
 	}
+
 	address := b.Address
 	if !strings.Contains(address, "://") { // a backup's name and parent lead to its files, even if the address is "."
 		var err error
@@ -38,12 +39,14 @@ func (b BackupCheck) Run(ctx context.Context) (*backup.Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	source := backup.Source{
 		Target:  target,
 		Region:  cmp.Or(b.Region, c.Region),
 		Keys:    keyring.New(loaded.encryptionKeys, loaded.lostKeys...),
 		TempDir: b.TempDir,
 	}
+
 	wantsFiles := b.Config != nil && c.FilesTo() != "" && !strings.HasPrefix(c.FilesTo(), "s3://")
 	report, err := source.Check(ctx, wantsFiles)
 	if err != nil {

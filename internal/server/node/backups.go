@@ -23,6 +23,7 @@ func backupsPart(n *Node) part {
 	if n.loaded.backupTarget == nil {
 		return part{start: func(context.Context) error { return os.RemoveAll(n.backupTempDir()) }}
 	}
+
 	var schedule *backup.Schedule
 	var rotation *keyring.Rotation
 	return part{
@@ -30,6 +31,7 @@ func backupsPart(n *Node) part {
 			if err := os.RemoveAll(n.backupTempDir()); err != nil {
 				return err
 			}
+
 			place := n.placeOf(storage.Backup)
 			cfg := backup.Config{
 				Region: n.cfg.Region,
@@ -55,6 +57,7 @@ func backupsPart(n *Node) part {
 					return n.files.BackUp(ctx, to, place().MayHold)
 				}
 			}
+
 			schedule, rotation = backup.New(cfg), n.keyring.Track("backups", 1)
 			n.metrics.register(schedule)
 			return nil

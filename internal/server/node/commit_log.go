@@ -30,6 +30,7 @@ func commitLogPart(n *Node) part {
 			})
 			n.metrics.register(ticks)
 			n.metrics.register(n.rivalGauges())
+
 			n.commitLog.ObserveTick = ticks.Inc
 			n.commitLog.ObserveCommit = func(elapsed time.Duration) { commits.Observe(elapsed.Seconds()) }
 			n.commitLog.ObserveWrite = func(elapsed time.Duration) {
@@ -42,6 +43,7 @@ func commitLogPart(n *Node) part {
 		start: func(ctx context.Context) (err error) {
 			stopWaiting := n.notifyIfWaiting()
 			defer stopWaiting()
+
 			listener := n.listeners.Peer
 			n.listeners.Peer = nil // the cluster closes it, even if it fails to start
 			n.cluster, err = cluster.Start(ctx, cluster.Config{

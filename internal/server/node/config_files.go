@@ -70,18 +70,21 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	if c.TURN.Only { // a node's settings were not checked
 		return f, errRelayChange
 	}
+
 	errs := []error{f.readAuth(c.Auth, log), f.readCertificates(c, log), f.readEncryptionKeys(c.Encryption)}
 	var err error
 	f.gossipKeys, err = readGossipKeys(c.Gossip.KeyFile)
 	errs = append(errs, settingError("gossip.key_file", err))
 	f.credentials, err = admin.ReadCredentials(c.Admin)
 	errs = append(errs, err)
+
 	if c.Backup.To != "" {
 		f.backupTarget, err = openBackupTarget(c.Backup, c.Backup.To)
 		errs = append(errs, settingError("backup", err))
 	}
 	f.fileStorage, err = openFileStorage(c)
 	errs = append(errs, settingError("files", err))
+
 	f.exportTargets, err = readExportTargets(c)
 	errs = append(errs, err)
 	f.notifications, err = readNotifications(c.Notifications)
@@ -90,10 +93,12 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	errs = append(errs, err)
 	f.turnSecret, err = readTURNSecret(c.TURN.SecretFile)
 	errs = append(errs, settingError("turn.secret_file", err))
+
 	f.objectives, err = config.LoadObjectives(c.Admin.ObjectivesFile)
 	errs = append(errs, settingError("admin.objectives_file", err))
 	f.probeRoots, err = readRoots(c.Probes.CAFile)
 	errs = append(errs, settingError("probes.ca_file", err))
+
 	return f, errors.Join(errs...)
 }
 

@@ -13,6 +13,7 @@ func databasePart(n *Node) part {
 	if n.cfg.Store.URL == "" {
 		return part{}
 	}
+
 	return part{
 		open: func(context.Context) (err error) {
 			n.database, err = store.Open(store.Config{

@@ -36,6 +36,7 @@ func (p process) Capture(ctx context.Context, duration time.Duration) admin.Capt
 			},
 		})
 	}
+
 	return captureFiles(ctx, map[string]func(io.Writer) error{
 		"version.txt": writeVersion,
 		"config.yaml": func(w io.Writer) error { return bugreport.WriteConfig(w, p.inUse.Load()) },
@@ -62,6 +63,7 @@ func captureFiles(ctx context.Context, writers map[string]func(io.Writer) error)
 			results <- fanout.Answer[string, []byte]{From: name, Value: content.Bytes(), Err: err}
 		}()
 	}
+
 	for range writers {
 		select {
 		case r := <-results:

@@ -123,6 +123,7 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 	if c == nil {
 		return next
 	}
+
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		open := int(c.open.Load())
 		if h2.IsExtra(r) {
@@ -133,6 +134,7 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 			}
 			defer c.extra.release(source)
 		}
+
 		if open <= c.limit {
 			if open <= c.limit-c.limit/8 {
 				c.isFull.Store(false)
@@ -140,6 +142,7 @@ func (c *clientLimiter) handler(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
+
 		c.logFull()
 		w.Header().Set("Retry-After", strconv.Itoa(int(tooManyRetry.Seconds())))
 		w.Header().Set("Connection", "close")

@@ -46,12 +46,14 @@ func (n *Node) claimName(ctx context.Context, stop context.CancelCauseFunc) erro
 	if err := n.members.ClaimName(ctx); err != nil {
 		return err
 	}
+
 	if _, isLost := n.members.Loss(); isLost {
 		if err := commitlog.CheckUnused(n.cfg.DataDir); err != nil {
 			return err // the original's own directory must not get a duplicateFile
 		}
 		return n.markDuplicate()
 	}
+
 	n.background.run(func(ctx context.Context) {
 		select {
 		case <-n.members.NameLost():

@@ -100,10 +100,12 @@ func readSendHook(c *config.Config) (*edge.SendHook, error) {
 	if c.SendHook.URL == "" {
 		return nil, nil
 	}
+
 	secret, err := textfile.ReadSecret(c.SendHook.SecretFile)
 	if err != nil {
 		return nil, settingError("send_hook.secret_file", err)
 	}
+
 	hook, err := edge.NewSendHook(edge.SendHookConfig{
 		URL:              c.SendHook.URL,
 		Secret:           secret,

@@ -40,6 +40,7 @@ func (w *eventSourceWriter) WriteHeader(status int) {
 		w.ResponseWriter.WriteHeader(status)
 		return
 	}
+
 	w.isReplaced = true
 	header := w.Header()
 	header.Set("Content-Type", "text/event-stream")
@@ -50,6 +51,7 @@ func (w *eventSourceWriter) WriteHeader(status int) {
 		header.Set("Access-Control-Allow-Origin", origin)
 		header.Set("Access-Control-Allow-Credentials", "true")
 	}
+
 	seconds, _ := strconv.Atoi(header.Get("Retry-After")) // 0 without the header
 	delay := 1000 * max(seconds, 1)
 	delay += rand.N(delay) //nolint:gosec // jitter
@@ -58,6 +60,7 @@ func (w *eventSourceWriter) WriteHeader(status int) {
 	if cursor, err := event.ParseCursor(w.request.Header.Get("Last-Event-ID")); err == nil && len(cursor) > 0 {
 		body += "id: " + cursor.String() + "\n"
 	}
+
 	w.ResponseWriter.WriteHeader(http.StatusOK)
 	_, _ = w.ResponseWriter.Write([]byte(body + "\n"))
 }

@@ -57,6 +57,7 @@ func readExportTargets(cfg *config.Config) ([]export.Target, error) {
 			Secret:   secret,
 			CA:       ca,
 		}
+
 		err := cmp.Or(settingError("secret_file", secretErr), settingError("ca_file", caErr))
 		if err == nil {
 			err = targets[i].Check()
@@ -65,5 +66,6 @@ func readExportTargets(cfg *config.Config) ([]export.Target, error) {
 			errs = append(errs, fmt.Errorf("export[%d].%w", i, err))
 		}
 	}
+
 	return targets, errors.Join(errs...)
 }

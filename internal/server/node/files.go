@@ -36,6 +36,7 @@ func filesPart(n *Node) part {
 	if n.loaded.fileStorage == nil {
 		return part{run: n.watchFileStorage}
 	}
+
 	var rotation *keyring.Rotation
 	return part{
 		open: func(context.Context) error {
@@ -125,6 +126,7 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 		}
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, filesTimeout)
 	defer cancel()
 	id, err := n.files.BucketID(ctx)
@@ -135,6 +137,7 @@ func (n *Node) checkFileStorage(ctx context.Context) error {
 	if err != nil {
 		return nil // it was logged
 	}
+
 	if err := n.members.UpdateSelf(func(self *gossip.Node) { self.Files = id }); err != nil {
 		return err
 	}

@@ -32,10 +32,12 @@ func (n *Node) startGossip() (*gossip.Members, error) {
 		// Set before the commit log is open, or the node would count as one that runs an earlier version.
 		MaxEntryVersion: state.Version,
 	}
+
 	n.gossipKeys.Store(&n.loaded.gossipKeys)
 	if !c.Gossip.Enabled() {
 		return gossip.NewSolo(self), nil
 	}
+
 	addressFile := filepath.Join(c.DataDir, "nodes.json")
 	if n.dev.ForgetGossipAddresses {
 		addressFile = ""
@@ -60,6 +62,7 @@ func (n *Node) reloadGossip(r *reload) {
 		r.inUse.Gossip.Join = r.next.Gossip.Join
 		r.claim("gossip.join")
 	}
+
 	if slices.EqualFunc(*n.gossipKeys.Load(), r.loaded.gossipKeys, bytes.Equal) {
 		return
 	}
@@ -67,6 +70,7 @@ func (n *Node) reloadGossip(r *reload) {
 		n.log.Warn("cannot change the gossip keys: keeping the current ones", "err", err)
 		return
 	}
+
 	n.gossipKeys.Store(&r.loaded.gossipKeys)
 	r.inUse.Gossip.KeyFile = r.next.Gossip.KeyFile
 	r.claim("gossip.key_file")
@@ -77,10 +81,12 @@ func readGossipKeys(file string) ([][]byte, error) {
 	if file == "" {
 		return nil, nil
 	}
+
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
 	}
+
 	var keys [][]byte
 	var lines []string
 	for _, line := range textfile.Lines(string(text)) {
@@ -93,6 +99,7 @@ func readGossipKeys(file string) ([][]byte, error) {
 		}
 		keys = append(keys, key)
 	}
+
 	switch {
 	case len(keys) == 0:
 		return nil, fmt.Errorf(`%s: want 32 bytes in base64; generate a key with "openssl rand -base64 32"`, file)

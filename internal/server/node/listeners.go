@@ -56,21 +56,25 @@ func (n *Node) listen(ctx context.Context) error {
 		if port.address == "" {
 			continue // metrics.listen is optional
 		}
+
 		listener, err := port.network.Listen(ctx, port.address)
 		if err != nil {
 			return settingError(port.setting, err)
 		}
 		*port.listener = listener
 	}
+
 	n.limiter = &clientLimiter{limit: clientLimit(descriptorLimit()), log: n.log}
 	n.limiter.streamWarning.Interval = time.Minute
 	proxied, err := behindProxies(countedListener{l.Edge, n.limiter}, n.cfg.Edge.Proxies, n.log)
 	if err != nil {
 		return settingError("edge.proxies", err)
 	}
+
 	if err := n.startACME(l.Edge); err != nil {
 		return err
 	}
+
 	l.Edge = proxied
 	if n.loaded.hasEdgeTLS() {
 		l.Edge = h2.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS(), headerTimeout)

@@ -108,10 +108,12 @@ func (r *loneRelay) reload(load func() (*config.Config, error)) error {
 	if !next.TURN.Only {
 		return errRelayChange
 	}
+
 	loaded, err := readRelayFiles(next)
 	if err != nil {
 		return err
 	}
+
 	r.latest = next
 	r.log.setLevel(next.Log.Level)
 	r.service.Update(next.TURN, loaded.turnSecret)
@@ -119,6 +121,7 @@ func (r *loneRelay) reload(load func() (*config.Config, error)) error {
 		r.loaded.edgeCertificate.Store(cert)
 	}
 	r.log.Info("configuration reloaded")
+
 	postponed := slices.DeleteFunc(r.started.Differences(next), func(key string) bool {
 		return !slices.Contains(relayStartSettings, key)
 	})

@@ -30,16 +30,19 @@ func newMetrics(region, node string, certificates func() map[string]transport.Va
 		collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 	)
 	m.labeled = prometheus.WrapRegistererWith(prometheus.Labels{"region": region, "node": node}, m.registry)
+
 	promauto.With(m.labeled).NewGauge(prometheus.GaugeOpts{
 		Name:        "parley_build_info",
 		Help:        "Always 1. The version label has the binary's version.",
 		ConstLabels: prometheus.Labels{"version": version.String()},
 	}).Set(1)
+
 	// A registry requires the edge's parley_ready, which replaces this one, to have the same help text.
 	m.notReady = promauto.With(m.labeled).NewGauge(prometheus.GaugeOpts{
 		Name: "parley_ready",
 		Help: "1 if the node can serve clients, else 0.",
 	})
+
 	m.register(certificateGauges(certificates))
 	return m
 }

@@ -170,6 +170,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 			err = errors.Join(err, n.listeners.Close())
 		}
 	}()
+
 	if n.loaded, err = readConfigFiles(cfg, n.dev.network(cfg.Region), n.log); err != nil {
 		return nil, err
 	}
@@ -177,25 +178,30 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	if n.dev.FileStorage != nil {
 		n.loaded.fileStorage = n.dev.FileStorage
 	}
+
 	if n.dev.Listeners == nil {
 		if err := n.listen(ctx); err != nil {
 			return nil, err
 		}
 	}
 	n.url = cmp.Or(n.dev.RegionURL, n.ownURL())
+
 	if n.members, err = n.startGossip(); err != nil {
 		return nil, err
 	}
+
 	n.storage.Store(storageOf(cfg))
 	n.commitLog = n.commitLogConfig()
 	n.metrics = newMetrics(cfg.Region, cfg.Node, n.loaded.certificateValidities)
 	n.jobs = &job.Runner{Logger: n.log, Leadership: n.waitForLeadership}
 	n.metrics.register(n.jobs)
+
 	n.peerServer = n.newPeerServer()
 	n.report = report.Register(n.peerServer, cfg.Node, n.members)
 	n.inventory = inventory.Register(n.peerServer)
 	n.inUse.Store(cfg)
 	n.nodeCalls = admin.RegisterNodeService(n.peerServer, process{n})
+
 	n.background.ctx, n.background.cancel = context.WithCancel(context.Background())
 	n.startHTTP()
 	return n, nil

@@ -18,6 +18,7 @@ func notificationsPart(n *Node) part {
 	if !n.cfg.Notifications.Enabled() && !n.dev.StoreNotificationSettings {
 		return part{}
 	}
+
 	return part{
 		start: func(context.Context) error {
 			cfg := n.loaded.notifications
@@ -48,12 +49,14 @@ func readNotifications(c config.Notifications) (notify.Config, error) {
 			errs = append(errs, fmt.Errorf("notifications.%s: %w", key, err))
 		}
 	}
+
 	if c.PushKeyFile != "" {
 		read("push_key_file", c.PushKeyFile, func(secret string) (err error) {
 			cfg.Push, err = notify.NewPush(secret, c.Contact, c.PushHosts)
 			return err
 		})
 	}
+
 	if c.SMTP.URL != "" {
 		u, err := url.Parse(c.SMTP.URL)
 		insecure := c.SMTP.Insecure || (err == nil && isLocal(u.Hostname()))
@@ -65,6 +68,7 @@ func readNotifications(c config.Notifications) (notify.Config, error) {
 			})
 		}
 	}
+
 	if c.Webhook.URL != "" {
 		read("webhook.secret_file", c.Webhook.SecretFile, func(secret string) (err error) {
 			cfg.Webhook, err = notify.NewWebhook(c.Webhook.URL, secret)
@@ -74,6 +78,7 @@ func readNotifications(c config.Notifications) (notify.Config, error) {
 			return err
 		})
 	}
+
 	return cfg, errors.Join(errs...)
 }
 

@@ -63,10 +63,12 @@ func readRoots(file string) (*x509.CertPool, error) {
 	if file == "" {
 		return nil, nil
 	}
+
 	text, err := textfile.Read(file)
 	if err != nil {
 		return nil, err
 	}
+
 	roots, err := x509.SystemCertPool()
 	if err != nil {
 		roots = x509.NewCertPool()

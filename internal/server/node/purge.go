@@ -22,6 +22,7 @@ func purgePart(n *Node) part {
 			if n.search != nil {
 				cfg.Index = n.search.Purge
 			}
+
 			purger = purge.New(cfg)
 			n.metrics.register(purger)
 			return nil

@@ -48,6 +48,7 @@ func planRecovery(flags Recovery, c *config.Config, log *slog.Logger) (recovery,
 		}
 		return r, nil
 	}
+
 	if flags.Requested {
 		return r, nil
 	}
@@ -55,6 +56,7 @@ func planRecovery(flags Recovery, c *config.Config, log *slog.Logger) (recovery,
 		log.Info("recover.node: this node has already recovered the region: remove the setting")
 		return r, err
 	}
+
 	configured := Recovery{
 		Requested:        true,
 		Backup:           c.Recover.Backup,
@@ -79,6 +81,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 		setting, backupSetting, emptySetting = "recover.node", "recover.backup", "recover.allow_empty_shards"
 		lostSetting = "recover.lost_voters"
 	}
+
 	other, err := n.searchOtherNode(ctx)
 	if err != nil {
 		return err
@@ -87,6 +90,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 		return fmt.Errorf("%s: %s is running at %s: stop all other nodes in the region first or, "+
 			"if a majority of the voters is up, start this node without recovery", setting, other.Name, other.Peer)
 	}
+
 	content, restoreFiles, err := n.openBackup(ctx, r.Backup)
 	if ambiguous := (*backup.AmbiguousError)(nil); errors.As(err, &ambiguous) {
 		prefix := "--backup "
@@ -98,6 +102,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%s %s: %w", backupSetting, r.Backup, err)
 	}
+
 	confirm := func() error { // until it succeeds, the recovery can be repeated
 		if err := restoreFiles(); err != nil {
 			return fmt.Errorf("restore files: %w: run this command again, "+
@@ -110,6 +115,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 		}
 		return nil
 	}
+
 	cfg := n.commitLog
 	cfg.Node, cfg.AllowEmptyShards, cfg.LostVoters = n.cfg.Node, r.AllowEmptyShards, r.LostVoters
 	if limit := n.dev.MaxEntryVersion; limit > 0 {
@@ -118,6 +124,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 	if n.cfg.Log.Replicas > 0 {
 		cfg.Pool = n.cfg.Log.Voters
 	}
+
 	err = commitlog.Recover(ctx, cfg, content, confirm)
 	if errors.As(err, new(*commitlog.OmittedVotersError)) {
 		err = fmt.Errorf("%w. List those whose data is gone in %s", err, lostSetting)
@@ -128,6 +135,7 @@ func (n *Node) recoverRegion(ctx context.Context) error {
 	if err != nil {
 		return settingError(setting, err)
 	}
+
 	return r.recordDone()
 }
 
@@ -169,30 +177,36 @@ func (n *Node) openBackup(ctx context.Context, address string) (content fs.FS, r
 	if address == "" {
 		return nil, func() error { return nil }, nil
 	}
+
 	target, err := openBackupTarget(n.cfg.Backup, address)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	n.log.Info("looking for the backup", "in", target.String())
 	source := backup.Source{Target: target, Region: n.cfg.Region, Keys: n.keyring, TempDir: n.backupTempDir()}
 	content, name, err := source.Find(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	n.log.Info("restoring the commit log from a backup", "backup", name)
 	if content, err = backup.Decrypt(content, n.keyring); err != nil {
 		return nil, nil, err
 	}
+
 	bucket := n.loaded.fileStorage
 	if bucket != nil {
 		if err := backup.CheckFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring); err != nil {
 			return nil, nil, err
 		}
 	}
+
 	return content, func() error {
 		if bucket == nil {
 			return nil
 		}
+
 		n.log.Info("restoring the files that are missing from file storage", "to", bucket.String())
 		restored, err := backup.RestoreFiles(ctx, target, n.cfg.Region, name, bucket, n.keyring, n.log)
 		if err == nil {

@@ -56,6 +56,7 @@ func (r *reloader) reloadWhileStarting(signals <-chan os.Signal) (stop func() bo
 			}
 		}
 	}()
+
 	return func() bool {
 		close(started)
 		<-stopped
@@ -122,6 +123,7 @@ func (r *reloader) finish(attempt *reload, changed []string) {
 			postponed = append(postponed, key)
 		}
 	}
+
 	r.log.Info("configuration reloaded", "changed", applied)
 	switch {
 	case len(postponed) == 0:

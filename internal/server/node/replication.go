@@ -46,9 +46,11 @@ func linkGauges(links *link.Links, service *link.Service) *gauges {
 		tunnels = g.add("parley_link_tunnels",
 			"Connections that this node relays for another region's detours.", "from")
 	)
+
 	g.collect = func(emit emitFunc) {
 		ctx, cancel := context.WithTimeout(context.Background(), admin.StatusTimeout)
 		defer cancel()
+
 		relayed := service.Tunnels()
 		for _, l := range links.Statuses(ctx) {
 			emit(tunnels, float64(relayed[l.Region]), l.Region)
@@ -62,5 +64,6 @@ func linkGauges(links *link.Links, service *link.Service) *gauges {
 			}
 		}
 	}
+
 	return g
 }

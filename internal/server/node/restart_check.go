@@ -58,6 +58,7 @@ func (n *Node) rehearseStart() error {
 	if err = errors.Join(n.checkSameData(next), err); err != nil {
 		return err
 	}
+
 	errs := []error{
 		checkNotDuplicate(next),
 		n.encryption.CheckStart(loaded.encryptionKeys, loaded.lostKeys),
@@ -69,6 +70,7 @@ func (n *Node) rehearseStart() error {
 	if next.Edge.TLS.ACME.Enabled {
 		errs = append(errs, settingError("edge.tls.acme", n.loaded.acme.CheckStorage()))
 	}
+
 	isSelf := func(m gossip.Node) bool { return m.Name == n.cfg.Node }
 	if others := slices.DeleteFunc(slices.Clone(n.members.Nodes()), isSelf); len(others) > 0 {
 		errs = append(errs,
@@ -77,6 +79,7 @@ func (n *Node) rehearseStart() error {
 			settingError("files.to", n.checkNextFileStorage(next, loaded.fileStorage, others)),
 			checkNoRecovery(next, others[0]))
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -106,18 +109,22 @@ func (n *Node) checkNextAddresses(next *config.Config) error {
 		{"gossip.listen", n.cfg.Gossip.Listen, next.Gossip.Listen},
 		{"turn.listen", n.cfg.TURN.Listen, next.TURN.Listen},
 	}
+
 	ownPorts := make(map[string]bool)
 	for _, s := range settings {
 		_, port, _ := net.SplitHostPort(s.now) // it is valid or empty
 		ownPorts[port] = true
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), restartNetworkTimeout)
 	defer cancel()
+
 	var errs []error
 	for _, s := range settings {
 		if s.next == s.now || s.next == "" {
 			continue
 		}
+
 		host, port, _ := net.SplitHostPort(s.next)
 		if ownPorts[port] { // the restart frees it, so only the host is in question
 			port = "0"
@@ -130,12 +137,14 @@ func (n *Node) checkNextAddresses(next *config.Config) error {
 			errs = append(errs, settingError(s.key, err))
 		}
 	}
+
 	if host, _, err := net.SplitHostPort(next.Gossip.Advertise); err == nil {
 		var failure *net.DNSError
 		if _, err := net.DefaultResolver.LookupHost(ctx, host); errors.As(err, &failure) && failure.IsNotFound {
 			errs = append(errs, settingError("gossip.advertise", err))
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -166,6 +175,7 @@ func (n *Node) checkNextPeerTLS(next *transport.TLSNetwork, others []gossip.Node
 	if next == nil {
 		return nil
 	}
+
 	others = slices.Clone(others)
 	slices.SortStableFunc(others, func(a, b gossip.Node) int {
 		return cmp.Compare(boolValue(b.Voter), boolValue(a.Voter))
@@ -187,6 +197,7 @@ func (n *Node) checkNextFileStorage(next *config.Config, storage files.Bucket, o
 	case next.Files.To == n.cfg.Files.To && next.Files.Endpoint == n.cfg.Files.Endpoint:
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), restartNetworkTimeout)
 	defer cancel()
 	if files.IsUnused(ctx, storage) {

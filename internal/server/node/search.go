@@ -18,6 +18,7 @@ func searchPart(n *Node) part {
 			return nil
 		}}
 	}
+
 	return part{
 		start: func(context.Context) error {
 			n.search = search.Start(search.Config{

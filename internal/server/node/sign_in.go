@@ -25,6 +25,7 @@ func signInPart(n *Node) part {
 		}
 		n.signInPage.Store(&page)
 	}
+
 	return part{
 		start: func(context.Context) error {
 			setPage(n.cfg.Auth)
@@ -58,6 +59,7 @@ func (n *Node) setRules(r edge.Rules) {
 		}
 		r.Issuer.Start()
 	}
+
 	n.edge.SetRules(r)
 	n.issuer = r.Issuer
 	if previous != nil && previous != n.issuer {
@@ -75,6 +77,7 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 		errs = append(errs, settingError(fmt.Sprintf("auth.keys[%d].secret_file", i), err))
 	}
 	f.keys = keys
+
 	// Users who sign in to Parley itself have no role.
 	ownKeys := slices.DeleteFunc(slices.Clone(keys), func(k auth.Key) bool { return k.Role != "" })
 	keysErr := errors.Join(errs...)
@@ -86,9 +89,11 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 		f.accounts, err = accountsOf(c, ownKeys)
 		keysErr = settingError("auth.accounts", err)
 	}
+
 	if !c.OIDC.Enabled() {
 		return keysErr
 	}
+
 	secret, err := textfile.ReadSecret(c.OIDC.SecretFile)
 	if err == nil && secret == "" && c.OIDC.SecretFile != "" {
 		err = fmt.Errorf("%s is empty: want the client secret", c.OIDC.SecretFile)
@@ -96,6 +101,7 @@ func (f *configFiles) readAuth(c config.Auth, log *slog.Logger) (err error) {
 	if err := errors.Join(keysErr, settingError("auth.oidc.secret_file", err)); err != nil {
 		return err
 	}
+
 	f.issuer, err = signin.New(issuerConfig(c, secret, ownKeys, log))
 	return settingError("auth.oidc", err)
 }

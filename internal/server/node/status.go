@@ -35,6 +35,7 @@ func (n *Node) publishStatus() {
 		}
 	}
 	n.report.SetSources(sources)
+
 	n.inventory.SetSources(inventory.Sources{
 		Region:   n.region,
 		Others:   n.links,

@@ -21,16 +21,19 @@ func (n *Node) notifyIfWaiting() (stop func()) {
 	if !n.cfg.Gossip.Enabled() || n.recovery.Requested {
 		return func() {}
 	}
+
 	notify := func() { systemd.NotifyStarted(n.log, "Waiting for the region's voters") }
 	isMissing := func(voter string) bool {
 		return !slices.ContainsFunc(n.members.Nodes(), func(other gossip.Node) bool { return other.Name == voter })
 	}
+
 	soon := time.AfterFunc(waitForMissingVoters, func() {
 		if slices.ContainsFunc(n.cfg.Log.Voters, isMissing) {
 			notify()
 		}
 	})
 	late := time.AfterFunc(waitForLeaders, notify)
+
 	return func() {
 		soon.Stop()
 		late.Stop()

@@ -21,6 +21,7 @@ func zonesPart(n *Node) part {
 		c, next := r.inUse, r.next
 		c.Zones = next.Zones
 		r.claim("zones")
+
 		if c.Store.URL == next.Store.URL {
 			c.Store.Zone = next.Store.Zone
 			r.claim("store.zone")
@@ -33,6 +34,7 @@ func zonesPart(n *Node) part {
 			c.Backup.Zone = next.Backup.Zone
 			r.claim("backup.zone")
 		}
+
 		declared := storageOf(c)
 		n.storage.Store(declared)
 		n.region.Zones.Set(c.HeldZones(), declared.regions()...)

@@ -43,6 +43,7 @@ func Of(err error) *Error {
 			p.Message = refusal.Message
 		}
 	}
+
 	return p
 }
 

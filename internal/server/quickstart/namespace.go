@@ -84,11 +84,13 @@ func (n *Namespace) send(ctx context.Context, method, path string, body []byte) 
 	}
 	request.Header.Set("Authorization", "Bearer "+n.token)
 	request.Header.Set("Content-Type", "application/json")
+
 	response, err := n.client.Do(request)
 	if err != nil {
 		return nil, err
 	}
 	defer response.Body.Close()
+
 	var reply struct {
 		Data    files  `json:"data"`
 		Message string `json:"message"` // explains a failure

@@ -30,18 +30,22 @@ func (n *Namespace) CreateSecrets(ctx context.Context, r Region) (isCreated bool
 	if _, err := n.get(ctx, r.Secret); !errors.Is(err, errNotFound) {
 		return false, err
 	}
+
 	dir, err := os.MkdirTemp("", "parley-secrets-")
 	if err != nil {
 		return false, err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	if err := n.fetchShared(ctx, dir); err != nil {
 		return false, err
 	}
+
 	// Every pod mounts every key, so the role edge would protect nothing, and would keep a node from becoming a voter.
 	if err := certs.MakeFor(dir, r.Name, transport.RoleVoter, r.Nodes...); err != nil {
 		return false, fmt.Errorf("issue certificates with the Secret %s: %w", SharedSecret, err)
 	}
+
 	names := []string{"ca.pem", "secret"}
 	for _, node := range r.Nodes {
 		names = append(names, node+".pem", node+".key")
@@ -51,6 +55,7 @@ func (n *Namespace) CreateSecrets(ctx context.Context, r Region) (isCreated bool
 		return false, err
 	}
 	content["gossip.key"] = newKey()
+
 	err = n.create(ctx, r.Secret, content)
 	return err == nil, err
 }
@@ -66,9 +71,11 @@ func (n *Namespace) fetchShared(ctx context.Context, dir string) error {
 		return err
 	}
 	offered["secret"] = newKey()
+
 	if err := n.create(ctx, SharedSecret, offered); err != nil && !errors.Is(err, errExists) {
 		return err
 	}
+
 	shared, err := n.get(ctx, SharedSecret)
 	if err != nil {
 		return err
@@ -81,6 +88,7 @@ func (n *Namespace) fetchShared(ctx context.Context, dir string) error {
 			return err
 		}
 	}
+
 	return nil
 }
 

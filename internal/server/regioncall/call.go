@@ -52,6 +52,7 @@ func (c Call[H, Request, Response]) In(ctx context.Context, h H, region string, 
 	if region == own {
 		return c.Serve(h, context.WithValue(ctx, askingRegionKey{}, own), req)
 	}
+
 	request, err := json.Marshal(req)
 	if err != nil {
 		return resp, err
@@ -60,6 +61,7 @@ func (c Call[H, Request, Response]) In(ctx context.Context, h H, region string, 
 	if err != nil {
 		return resp, err
 	}
+
 	q := &adminpb.CallRequest{Region: own, Name: c.Name, Json: request}
 	switch reply, err := adminpb.NewAdminClient(conn).Call(ctx, q); {
 	case err != nil:

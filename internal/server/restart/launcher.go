@@ -64,6 +64,7 @@ func isSameFile(a, b string) bool {
 func (l *Launcher) Check(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
+
 	cmd := exec.CommandContext(ctx, l.binary, append(slices.Clip(l.args), "--"+CheckFlag)...) //nolint:gosec // its own
 	cmd.WaitDelay = time.Second
 	out, err := cmd.CombinedOutput()

@@ -46,9 +46,11 @@ func (r *Rolling) Plan(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := r.recordProcesses(ctx); err != nil {
 		return nil, err
 	}
+
 	reply, err := r.API.CheckRestart(ctx, nodes)
 	if err != nil {
 		return nil, err
@@ -56,6 +58,7 @@ func (r *Rolling) Plan(ctx context.Context) ([]string, error) {
 	if reply.Refusal != "" {
 		return nil, errors.New(reply.Refusal)
 	}
+
 	// Non-voters go first, because an upgrade may be finalized as soon as the voters have it.
 	rank := map[string]int{}
 	for _, n := range s.Nodes {
@@ -63,9 +66,11 @@ func (r *Rolling) Plan(ctx context.Context) ([]string, error) {
 			rank[n.Name] = 1
 		}
 	}
+
 	if voters := len(rank); voters < 3 && slices.ContainsFunc(nodes, func(n string) bool { return rank[n] > 0 }) {
 		r.Progress(fmt.Sprintf("warning: %s has fewer than 3 voters, so it is down while one restarts", s.Name))
 	}
+
 	rank[s.Asked] = 2
 	slices.SortStableFunc(nodes, func(a, b string) int { return rank[a] - rank[b] })
 	return nodes, nil
@@ -76,6 +81,7 @@ func (r *Rolling) recordProcesses(ctx context.Context) error {
 	all, err := r.API.Processes(ctx)
 	errs := []error{err}
 	r.processes = map[string]admin.ProcessState{}
+
 	for _, p := range all {
 		r.processes[p.Node] = p
 		switch {
@@ -87,6 +93,7 @@ func (r *Rolling) recordProcesses(ctx context.Context) error {
 			errs = append(errs, r.checkUnchanged(p))
 		}
 	}
+
 	return errors.Join(errs...)
 }
 
@@ -105,6 +112,7 @@ func (r *Rolling) Run(ctx context.Context, nodes []string) error {
 				node, err, cmp.Or(strings.Join(nodes[:i], ", "), "none"), strings.Join(nodes[i:], ","))
 		}
 	}
+
 	if err := r.awaitGates(ctx); err != nil {
 		return fmt.Errorf("the gate did not open after the last node: %w\ndone: %s", err, strings.Join(nodes, ", "))
 	}
@@ -117,11 +125,13 @@ func (r *Rolling) restart(ctx context.Context, node string) error {
 	if !isKnown {
 		return errors.New("it has left the region")
 	}
+
 	r.Progress("restarting " + node)
 	reply, requestErr := r.API.Restart(ctx, old)
 	if reply.Refusal != "" {
 		return errors.New(reply.Refusal)
 	}
+
 	return r.await(ctx, func(ctx context.Context) (string, error) {
 		all, err := r.API.Processes(ctx, node)
 		if err != nil { // as expected, if it is the node in --admin
@@ -130,6 +140,7 @@ func (r *Rolling) restart(ctx context.Context, node string) error {
 		if len(all) == 0 {
 			return node + " has not returned", nil
 		}
+
 		p := all[0]
 		switch {
 		case p.ID == "":
@@ -141,6 +152,7 @@ func (r *Rolling) restart(ctx context.Context, node string) error {
 		case r.processes[node].ID == old.ID:
 			r.processes[node] = p
 		}
+
 		if err := r.checkUnchanged(p); err != nil || p.Why != "" {
 			return p.Why, err
 		}
@@ -181,12 +193,14 @@ func (r *Rolling) checkUnchanged(p admin.ProcessState) error {
 func (r *Rolling) await(ctx context.Context, poll func(context.Context) (why string, _ error)) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, r.Timeout, fmt.Errorf("timed out after %v", r.Timeout))
 	defer cancel()
+
 	latest, reported, nextReport := "no response", "", time.Now().Add(reportAfter)
 	for delays := retry.New(100*time.Millisecond, time.Second); ctx.Err() == nil; delays.Wait(ctx) {
 		why, err := poll(ctx)
 		if err != nil || why == "" {
 			return err
 		}
+
 		if ctx.Err() == nil {
 			latest = why
 		}
@@ -195,5 +209,6 @@ func (r *Rolling) await(ctx context.Context, poll func(context.Context) (why str
 			reported, nextReport = latest, time.Now().Add(reportAfter)
 		}
 	}
+
 	return fmt.Errorf("%w: %s", context.Cause(ctx), latest)
 }

@@ -39,10 +39,12 @@ func (n *Node) passkeyDomain(others []*Node) string {
 	if _, err := netip.ParseAddr(domain); err == nil || (domain != "localhost" && !strings.Contains(domain, ".")) {
 		return ""
 	}
+
 	registered, err := publicsuffix.EffectiveTLDPlusOne(domain)
 	if err != nil {
 		return domain // it has no parent that a site may use
 	}
+
 	leavesOut := func(other *Node) bool {
 		host, _ := other.publicHost()
 		return isWithin(host, registered) && !isWithin(host, domain)

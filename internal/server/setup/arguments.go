@@ -49,6 +49,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 	find := func(name string) int {
 		return slices.IndexFunc(regions, func(r regionArgument) bool { return r.name == name })
 	}
+
 	for _, arg := range args {
 		name, addresses, ok := strings.Cut(arg, "=")
 		if !ok {
@@ -63,6 +64,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 		if strings.HasSuffix(addresses, ",") {
 			return nil, invalidf("%q: want an address after each comma, with no space between them", arg)
 		}
+
 		region := regionArgument{name: name}
 		for text := range strings.SplitSeq(addresses, ",") {
 			a, err := parseAddress(strings.TrimSpace(text))
@@ -73,6 +75,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 		}
 		regions = append(regions, region)
 	}
+
 	for _, arg := range urls {
 		name, value, ok := strings.Cut(arg, "=")
 		if !ok && len(regions) == 1 {
@@ -83,6 +86,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 			return nil, invalidf("--url %q: want REGION=URL, once for a region in the arguments, such as %s",
 				arg, exampleURL(regions[0].name))
 		}
+
 		regions[i].url, ok = config.BaseURL(value)
 		_, host, _ := strings.Cut(regions[i].url, "://")
 		if _, err := parseAddress(host); !ok || err != nil {
@@ -90,6 +94,7 @@ func parseRegions(args, urls []string) ([]regionArgument, error) {
 				arg, exampleURL(name))
 		}
 	}
+
 	return regions, nil
 }
 
@@ -111,6 +116,7 @@ func parseAddress(text string) (address, error) {
 		a.host = text[1 : len(text)-1]
 	}
 	a.host = canonicalHost(a.host)
+
 	ip, err := netip.ParseAddr(a.host)
 	switch {
 	case err != nil && !hostName.MatchString(a.host):

@@ -26,6 +26,7 @@ func (d *deployment) addFeatures(requested []*Node) error {
 		return invalidf("--relay: %d addresses for %d nodes: want the public IP address of each node, in their order",
 			len(d.Relays), len(requested))
 	}
+
 	for i, n := range requested {
 		if err := cmp.Or(d.addACME(n), d.addRelay(n, i)); err != nil {
 			return err
@@ -52,6 +53,7 @@ func (d *deployment) addACME(n *Node) error {
 		return invalidf("--acme: want a public DNS name without a port, "+
 			"as in --url https://chat.example.net %s=chat.example.net", n.Region)
 	}
+
 	n.Edge.TLS = config.EdgeTLS{ACME: config.ACME{Enabled: true, Email: d.Contact}}
 	return nil
 }
@@ -61,6 +63,7 @@ func (d *deployment) addRelay(n *Node, i int) error {
 	if len(d.Relays) == 0 || n.TURN.Listen != "" {
 		return nil
 	}
+
 	address, err := netip.ParseAddr(strings.TrimSpace(d.Relays[i]))
 	hasPort := func(other *Node) bool { return other.Host == n.Host && other.TURN.Listen != "" }
 	switch {
@@ -72,6 +75,7 @@ func (d *deployment) addRelay(n *Node, i int) error {
 	case slices.ContainsFunc(d.nodes, hasPort):
 		return invalidf("--relay: %s has a relay already: want one node per host", n.Host)
 	}
+
 	n.TURN.Listen, n.TURN.Address = n.listen(relayPort), address.String()
 	return nil
 }

@@ -179,6 +179,7 @@ func readNodes(dir string) ([]*Node, error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("--out: %w", err)
 	}
+
 	var nodes []*Node
 	for _, entry := range entries {
 		n := &Node{Dir: filepath.Join(dir, entry.Name())}
@@ -188,9 +189,11 @@ func readNodes(dir string) ([]*Node, error) {
 		if strings.HasPrefix(entry.Name(), ".") || !exists(n.File()) {
 			continue
 		}
+
 		if n.Config, err = config.Load(n.File(), nil); err != nil {
 			return nil, fmt.Errorf("cannot read an existing node:\n%w", err)
 		}
+
 		host, _, err := net.SplitHostPort(n.Peer.Advertise)
 		if err != nil {
 			return nil, fmt.Errorf("%s: peer.advertise: missing: want an address such as 10.1.0.1:7946", n.File())
@@ -201,6 +204,7 @@ func readNodes(dir string) ([]*Node, error) {
 		} else {
 			n.gossipPort = cmp.Or(n.gossipPort, peer-PeerOffset+GossipOffset)
 		}
+
 		for _, other := range nodes {
 			if other.Region == n.Region && other.Node == n.Node {
 				return nil, fmt.Errorf("%s and %s both configure %s: want one directory per node",
@@ -209,6 +213,7 @@ func readNodes(dir string) ([]*Node, error) {
 		}
 		nodes = append(nodes, n)
 	}
+
 	slices.SortStableFunc(nodes, func(a, b *Node) int {
 		return cmp.Or(cmp.Compare(a.Region, b.Region), cmp.Compare(a.number(), b.number()))
 	})

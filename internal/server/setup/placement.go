@@ -29,6 +29,7 @@ func (d *deployment) checkPlacement(regions []regionArgument) error {
 		return invalidf("--shards %d: %s has %d, which can't be changed and must be the same in all regions: "+
 			"want another --out for a new deployment", d.Shards, d.nodes[0].Region, d.nodes[0].Log.Shards)
 	}
+
 	for _, r := range regions {
 		switch existing := d.region(r.name); {
 		case len(existing) > 0 && d.Replicas != 0 && d.Replicas != existing[0].Log.Replicas:
@@ -88,6 +89,7 @@ func assignZones(regions []regionArgument, args []string) error {
 			return invalidf("--availability-zones %q: want REGION=ZONE,..., once for a region in the arguments, "+
 				"such as %s=a,b,c", arg, regions[0].name)
 		}
+
 		zones, addresses := strings.Split(value, ","), regions[i].addresses
 		for _, zone := range zones {
 			if err := config.CheckAvailabilityZone(zone); err != nil {
@@ -97,9 +99,11 @@ func assignZones(regions []regionArgument, args []string) error {
 		if len(zones) > len(addresses) {
 			return invalidf("--availability-zones %q: want at most one zone for each address of %s", arg, name)
 		}
+
 		for k := range addresses {
 			addresses[k].zone = zones[k%len(zones)]
 		}
 	}
+
 	return nil
 }

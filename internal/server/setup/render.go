@@ -67,6 +67,7 @@ func splitSections(text string) []section {
 			comment += line
 			continue
 		}
+
 		if key := topLevelKey.FindStringSubmatch(line); key != nil {
 			sections = append(sections, section{key: key[1]})
 		}
@@ -75,6 +76,7 @@ func splitSections(text string) []section {
 		}
 		comment = ""
 	}
+
 	return sections[1:]
 }
 
@@ -92,6 +94,7 @@ func inherit(text, from string, isShared func(key string) bool) string {
 			sections = slices.Insert(sections, len(sections)-1, theirs) // links stays last
 		}
 	}
+
 	var merged strings.Builder
 	for _, s := range sections {
 		merged.WriteString(s.text)

@@ -75,15 +75,18 @@ func Run(q Request) (*Result, error) {
 	if err := transport.CheckRole(q.Role); err != nil {
 		return nil, invalidf("--role: %w", err)
 	}
+
 	existing, err := readNodes(q.Dir)
 	if err != nil {
 		return nil, err
 	}
+
 	d := &deployment{Request: q, nodes: existing}
 	requested, err := d.plan()
 	if err != nil {
 		return nil, err
 	}
+
 	for _, n := range requested {
 		// The systemd service cannot write next to its configuration.
 		if q.Packaged && !n.IsNew && !filepath.IsAbs(n.relative(n.DataDir)) {
@@ -94,6 +97,7 @@ func Run(q Request) (*Result, error) {
 	if err := cmp.Or(d.checkApp(), d.checkRegistrationOnly(), d.addFeatures(requested)); err != nil {
 		return nil, err
 	}
+
 	if err := d.write(); err != nil {
 		return nil, err
 	}
@@ -115,6 +119,7 @@ func (d *deployment) plan() (requested []*Node, err error) {
 	default:
 		return d.nodes, nil
 	}
+
 	regions, err := parseRegions(args, d.URLs)
 	if err != nil {
 		return nil, err
@@ -122,6 +127,7 @@ func (d *deployment) plan() (requested []*Node, err error) {
 	if err := cmp.Or(assignZones(regions, d.AvailabilityZones), d.checkPlacement(regions)); err != nil {
 		return nil, err
 	}
+
 	for _, r := range regions {
 		for _, a := range r.addresses {
 			n, err := d.planNode(r, a, requested)
@@ -131,6 +137,7 @@ func (d *deployment) plan() (requested []*Node, err error) {
 			requested = append(requested, n)
 		}
 	}
+
 	for _, n := range d.nodes {
 		if n.IsNew {
 			d.connect(n)
@@ -153,12 +160,14 @@ func (d *deployment) planNode(r regionArgument, a address, requested []*Node) (*
 	case sibling == nil && d.Role != transport.RoleVoter:
 		return nil, invalidf("--role %s: the new region %s needs voters: want --role voter", d.Role, r.name)
 	}
+
 	n := newNode(a, r.url, sibling)
 	n.Region, n.Node, n.DataDir = r.name, fmt.Sprintf("%s-%d", r.name, number), "data"
 	n.Dir = filepath.Join(d.Dir, n.Node)
 	if d.Packaged || (sibling != nil && sibling.IsPackaged()) {
 		n.DataDir = packagedDataDir
 	}
+
 	for _, other := range d.nodes {
 		sharesHost := other.Region == n.Region && other.Host == n.Host
 		sharesPort := portOf(other.Peer.Listen) == portOf(n.Peer.Listen) || portOf(other.Edge.Listen) == a.port
@@ -166,6 +175,7 @@ func (d *deployment) planNode(r regionArgument, a address, requested []*Node) (*
 			return other, nil
 		}
 	}
+
 	for _, other := range d.nodes {
 		if err := checkPair(n, other); err != nil {
 			return nil, invalidf("%s: address %q: %w", r.name, a.text, err)
@@ -182,6 +192,7 @@ func (d *deployment) planNode(r regionArgument, a address, requested []*Node) (*
 	if exists(n.Dir) {
 		return nil, fmt.Errorf("%s exists, but is not a node of %s: move it away", n.Dir, r.name)
 	}
+
 	d.nodes = append(d.nodes, n)
 	return n, nil
 }
@@ -205,6 +216,7 @@ func checkPair(n, other *Node) error {
 	case n.Host != other.Host:
 		return nil
 	}
+
 	for _, port := range n.ports() {
 		if slices.Contains(other.ports(), port) {
 			return fmt.Errorf("%s uses port %d on this host: want another host or port, such as %s",
@@ -221,6 +233,7 @@ func (d *deployment) connect(n *Node) {
 		n.Gossip = n.gossip(region)
 	}
 	n.Links, n.Peer.TLS.RequireRegion = d.links(n), true
+
 	if n != region[0] {
 		n.Model, n.Log = region[0], region[0].Log
 	} else {
@@ -230,6 +243,7 @@ func (d *deployment) connect(n *Node) {
 		n.Log = d.newLog(region)
 		n.Log.Shards = d.shards()
 	}
+
 	if n.Model == nil {
 		d.planSignIn(n)
 		// Later nodes inherit this, so an existing installation keeps its choice. An app chooses its users' homes.

@@ -37,10 +37,12 @@ func (d *deployment) write() error {
 	if !slices.ContainsFunc(d.nodes, func(n *Node) bool { return n.IsNew }) {
 		return nil
 	}
+
 	ca, err := d.openAuthority()
 	if err != nil {
 		return err
 	}
+
 	for _, n := range d.nodes {
 		if !n.IsNew {
 			continue
@@ -70,10 +72,12 @@ func (d *deployment) writeNode(n *Node, ca *certs.Authority) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
 	draft := &Node{Dir: dir}
 	if err := ca.Issue(dir, n.Region, d.Role, n.Node); err != nil {
 		return err
 	}
+
 	if n.Model == nil {
 		err = errors.Join(
 			draft.load(render("config", n.Config)),
@@ -89,6 +93,7 @@ func (d *deployment) writeNode(n *Node, ca *certs.Authority) (err error) {
 	if err != nil {
 		return err
 	}
+
 	// A node that is alone gets a key too, so that its region can grow.
 	if m := n.Model; m != nil && m.Region == n.Region {
 		err = draft.copyFile("gossip.key", cmp.Or(m.Gossip.KeyFile, filepath.Join(m.Dir, "gossip.key")))
@@ -98,6 +103,7 @@ func (d *deployment) writeNode(n *Node, ca *certs.Authority) (err error) {
 	if err != nil {
 		return err
 	}
+
 	if err := os.Rename(dir, n.Dir); err != nil { // fails if the directory exists
 		return err
 	}

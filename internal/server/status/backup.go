@@ -11,9 +11,11 @@ func (l *problemList) addBackup(b *report.Backup) {
 	if b == nil {
 		return
 	}
+
 	if b.Why != "" {
 		l.add("backup", "the latest backup failed and will be retried: %s", b.Why)
 	}
+
 	for _, x := range b.Unrelated {
 		backups := "1 backup"
 		if x.Count != 1 {

@@ -48,11 +48,13 @@ func groupLinks(links []admin.LinkStatus) (rows []linkGroup) {
 		return slices.Index([]bool{l.IsDown(), l.Via != "", isLagging, true}, true)
 	}
 	compare := func(a, b admin.LinkStatus) int { return cmp.Or(rank(a)-rank(b), strings.Compare(a.Via, b.Via)) }
+
 	for rest := slices.SortedStableFunc(slices.Values(links), compare); len(rest) > 0; {
 		n := 1
 		for n < len(rest) && compare(rest[0], rest[n]) == 0 {
 			n++
 		}
+
 		if n > maxAlikeLinks {
 			rows = append(rows, rest[:n])
 		} else {
@@ -60,6 +62,7 @@ func groupLinks(links []admin.LinkStatus) (rows []linkGroup) {
 		}
 		rest = rest[n:]
 	}
+
 	return rows
 }
 
@@ -111,6 +114,7 @@ func RegionProblems(regions []admin.RegionSummary) []Problem {
 		if r.Error != "" {
 			l.add(r.Region, "no response: %s", r.Error)
 		}
+
 		if isCompact && r.Status != nil {
 			for _, p := range mergedProblems(r.Status) {
 				l.add(r.Region, "%s: %s", p.Where, p.What)
@@ -121,6 +125,7 @@ func RegionProblems(regions []admin.RegionSummary) []Problem {
 			l.add(r.Region, "%s: %s", p.Where, p.What)
 		}
 	}
+
 	if isCompact {
 		return merge(l, "regions", names)
 	}
@@ -135,6 +140,7 @@ func merge(problems []Problem, kind string, places []string) (merged []Problem) 
 			affected[p.What] = append(affected[p.What], p.Where)
 		}
 	}
+
 	for _, p := range problems {
 		some := affected[p.What]
 		if len(some) > 1 && slices.Contains(some, p.Where) {
@@ -147,6 +153,7 @@ func merge(problems []Problem, kind string, places []string) (merged []Problem) 
 			merged = append(merged, p)
 		}
 	}
+
 	return merged
 }
 

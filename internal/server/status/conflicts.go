@@ -24,6 +24,7 @@ func (l *problemList) addConflicts(s *admin.Status) {
 			"Choose the one to keep, stop all other nodes, then empty their data_dir and start them",
 			len(logs), strings.Join(logs, " "))
 	}
+
 	for _, d := range s.Duplicates {
 		l.add(d.Name, "a second node with this name started at %s within the last hour, and exited. "+
 			"The one at %s kept the name. Remove the second node, or give it its own name and an empty data_dir",

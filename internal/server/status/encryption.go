@@ -13,11 +13,13 @@ func printEncryption(w io.Writer, e *report.Encryption) {
 	if e == nil {
 		return
 	}
+
 	fmt.Fprint(w, "\nENCRYPTION KEY")
 	for _, s := range e.Stores {
 		fmt.Fprint(w, "\t", strings.ToUpper(s.Name))
 	}
 	fmt.Fprint(w, "\tSTATE\n")
+
 	for _, key := range e.Keys {
 		fmt.Fprint(w, key.ID)
 		for _, s := range e.Stores {
@@ -27,6 +29,7 @@ func printEncryption(w io.Writer, e *report.Encryption) {
 				fmt.Fprint(w, "\t", s.Objects[key.ID])
 			}
 		}
+
 		fmt.Fprint(w, "\t", key.State)
 		if key.State == report.KeyPrimary && !e.Done && len(e.Stores) > 0 {
 			fmt.Fprint(w, rotationProgress(e))
@@ -54,6 +57,7 @@ func (l *problemList) addEncryption(e *report.Encryption) {
 	if e == nil {
 		return
 	}
+
 	if e.Waiting != "" {
 		l.add("encryption", "%s", e.Waiting)
 	}
@@ -63,6 +67,7 @@ func (l *problemList) addEncryption(e *report.Encryption) {
 				key.ID)
 		}
 	}
+
 	for _, s := range e.Stores {
 		if s.Why != "" {
 			l.add("encryption", "cannot finish rotating the %s, and will retry: %s", s.Name, s.Why)

@@ -21,6 +21,7 @@ func CheckGate(s *admin.Status) error {
 	if err := CheckRestartable(s); err != nil {
 		return err
 	}
+
 	for _, shard := range s.Shards {
 		if s.Placement == nil && countVotes(s, shard) == 1 {
 			continue
@@ -29,6 +30,7 @@ func CheckGate(s *admin.Status) error {
 			return err
 		}
 	}
+
 	// This comes last, because its remedy may be a restart.
 	for _, n := range s.Nodes {
 		if n.Name == s.Asked && n.FilesProblem != "" {
@@ -75,6 +77,7 @@ func checkSpareVoter(s *admin.Status, shard report.Shard) error {
 			waitingFor = append(waitingFor, v.Name)
 		}
 	}
+
 	const atRisk = "shard %d would lose its majority if another voter stopped: "
 	switch {
 	case shard.Leader == "":
@@ -119,11 +122,13 @@ func CheckCaughtUp(s *admin.Status) error {
 		return fmt.Errorf("%s cannot vote: it is catching up after being added as a voter, or is being removed",
 			s.Asked)
 	}
+
 	for _, shard := range s.Shards {
 		if only := onlyVoter(s, shard); only != "" && only != s.Asked && s.ConfiguredVoters > 1 {
 			return fmt.Errorf("%s is the only voter, and if it stops, so does the region: "+
 				"add voters with parley admin voters --add", only)
 		}
+
 		for _, v := range shard.Voters {
 			switch {
 			case v.Name != s.Asked || (v.NoVote && isMovingTo(s.Placement, shard, v.Name)):
@@ -136,6 +141,7 @@ func CheckCaughtUp(s *admin.Status) error {
 			}
 		}
 	}
+
 	return nil
 }
 

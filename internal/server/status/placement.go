@@ -60,6 +60,7 @@ func (l *problemList) addPlacement(s *admin.Status) {
 			lacking[what] = append(lacking[what], strconv.Itoa(shard.Number))
 		}
 	}
+
 	for _, what := range slices.Sorted(maps.Keys(lacking)) {
 		if numbers := lacking[what]; len(numbers) == 1 {
 			l.add("shard "+numbers[0], "under-replicated: %s", what)
@@ -67,6 +68,7 @@ func (l *problemList) addPlacement(s *admin.Status) {
 			l.add("shards", "%s are under-replicated: %s", strings.Join(numbers, ", "), what)
 		}
 	}
+
 	for _, v := range p.Voters {
 		if v.Leaving && v.Shards > 0 && p.RemainingMoves == 0 {
 			l.add(v.Name, "cannot leave: each of its shards needs a majority, and another voter that is up and has "+
@@ -90,13 +92,16 @@ func missingReplicas(p *report.Placement, shard report.Shard) string {
 			up++
 		}
 	}
+
 	if up >= p.Replicas || shard.Leader == "" {
 		return ""
 	}
+
 	count := fmt.Sprintf("%d of %d replicas are up", up, p.Replicas)
 	if up == 1 {
 		count = fmt.Sprintf("1 of %d replicas is up", p.Replicas)
 	}
+
 	switch {
 	case len(catchingUp) > 0:
 		return count + ". Wait for " + strings.Join(catchingUp, " and ") + " to catch up"

@@ -42,6 +42,7 @@ func Problems(s *admin.Status) []Problem {
 		}
 		l.addNode(n)
 	}
+
 	l.addNodeLoss(s)
 	for _, shard := range s.Shards {
 		l.addShard(s, shard)
@@ -51,6 +52,7 @@ func Problems(s *admin.Status) []Problem {
 	} else {
 		l.addVoters(s)
 	}
+
 	l.addStorage(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
@@ -59,6 +61,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)
 	l.addUpgrade(s)
+
 	return l
 }
 
@@ -71,6 +74,7 @@ func (l *problemList) addNode(n report.Node) {
 			time.Duration(p.PendingSeconds)*time.Second, time.Duration(p.WithinSeconds)*time.Second,
 			cmp.Or(p.Why, "the purge has not finished yet"))
 	}
+
 	if !n.Ready {
 		l.add(n.Name, "not ready: %s", n.Why)
 	}
@@ -85,9 +89,11 @@ func (l *problemList) addNode(n report.Node) {
 	if m := n.Memory; m.IsLow() {
 		l.add(n.Name, "is low on memory, with %s of %s in use: add memory or nodes", size(m.Live), size(m.Limit))
 	}
+
 	if n.Disk != nil {
 		l.addDisk(n.Name, n.Disk)
 	}
+
 	for _, c := range n.Certificates {
 		if !c.IsRenewalOverdue(time.Now()) {
 			continue
@@ -98,6 +104,7 @@ func (l *problemList) addNode(n report.Node) {
 		}
 		l.add(n.Name, "%s certificate %s: replace its files", c.Setting, when)
 	}
+
 	if n.RestartProblem != "" {
 		l.add(n.Name, "would not return from a restart: %s", n.RestartProblem)
 	}
@@ -107,6 +114,7 @@ func (l *problemList) addNode(n report.Node) {
 	if n.CertificateProblem != "" {
 		l.add(n.Name, "edge.tls.acme certificate: %s", n.CertificateProblem)
 	}
+
 	if n.FilesProblem != "" {
 		l.add(n.Name, "cannot store files: %s", n.FilesProblem)
 	}
@@ -119,6 +127,7 @@ func (l *problemList) addNode(n report.Node) {
 	for _, channel := range slices.Sorted(maps.Keys(n.FailedNotifications)) {
 		l.add(n.Name, "cannot notify users by %s: %s", channel, n.FailedNotifications[channel])
 	}
+
 	if c := n.Clock; c != nil && math.Abs(c.AheadMS)-c.DoubtMS > float64(clock.MaxOffset.Milliseconds())/2 {
 		l.add(n.Name, "clock is off by %s from the majority; beyond %s the node stops serving: check NTP",
 			clockCell(c), clock.MaxOffset)
@@ -167,11 +176,13 @@ func (l *problemList) addShard(s *admin.Status, shard report.Shard) {
 	default:
 		l.add(where, unavailable)
 	}
+
 	if shard.Rollback != "" {
 		l.add(where, "%s. The region is out of service until you stop its nodes and start a voter with --recover",
 			shard.Rollback)
 		return
 	}
+
 	if b := shard.Backlog; isStuck(b) {
 		l.add(where, "%s (%s) waiting for the database for %s%s",
 			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
@@ -212,12 +223,14 @@ func (l *problemList) addVoters(s *admin.Status) {
 		}
 		return names
 	}
+
 	for _, shard := range s.Shards {
 		if first := names(s.Shards[0]); !slices.Equal(names(shard), first) {
 			l.add(shardName(shard), "voters differ from those of shard %d (%s): if no change is in progress, "+
 				"repeat the last parley admin voters --add or --remove", s.Shards[0].Number, strings.Join(first, ", "))
 		}
 	}
+
 	for _, shard := range s.Shards {
 		if only := onlyVoter(s, shard); only != "" {
 			l.add(only, "the only voter: if it stops, so does the region. Add more with parley admin voters --add")
@@ -235,10 +248,12 @@ func (l *problemList) addStorage(s *admin.Status) {
 				"if this persists, set store.url on that node too", shard.Leader)
 		}
 	}
+
 	for _, p := range s.Residency {
 		l.add("zone "+p.Zone, "%s. %s", p.Why, p.Effect)
 	}
 	l.addBackup(s.Backup)
+
 	for _, x := range s.Exports {
 		switch {
 		case x.Why == "" && x.Seconds <= maxBacklogAge.Seconds():
@@ -261,6 +276,7 @@ func (l *problemList) addLinks(s *admin.Status) {
 		} else if link.NotProbed != "" {
 			l.add(link.Region, "not probed: %s", link.NotProbed)
 		}
+
 		if link.DropsLargePackets {
 			l.add(link.Region, "the direct link drops large packets: check the MTU of tunnels on the way")
 		}
@@ -280,6 +296,7 @@ func (l *problemList) addHomes(s *admin.Status) {
 		l.add(s.Name, "its new users are assigned to %s until you run parley admin rehome --from %s --to %[2]s",
 			s.NewUsersHome, s.Name)
 	}
+
 	for _, f := range s.Failovers {
 		if f.Active && f.Held {
 			l.add(f.Region, "its users are served here until you run parley admin failover --back")
@@ -299,6 +316,7 @@ func (l *problemList) addUpgrade(s *admin.Status) {
 			newest, possible = max(newest, f.InUse), max(possible, f.Possible)
 		}
 	}
+
 	switch {
 	case oldest < newest:
 		l.add("upgrade", "some shards use entry version %d, so no voter can be rolled back. "+
@@ -328,10 +346,12 @@ func PrintProblems(out io.Writer, all []Problem) error {
 	if len(all) == 0 {
 		return nil
 	}
+
 	indent := 0
 	for _, p := range all {
 		indent = max(indent, len(p.Where)+3)
 	}
+
 	var text strings.Builder
 	text.WriteString("\nATTENTION\n")
 	for _, p := range all {
@@ -352,6 +372,7 @@ func PrintProblems(out io.Writer, all []Problem) error {
 		}
 		text.WriteByte('\n')
 	}
+
 	_, err := io.WriteString(out, text.String())
 	return err
 }

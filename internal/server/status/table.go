@@ -51,6 +51,7 @@ func printTables(out io.Writer, s *admin.Status, links []linkGroup) error {
 			n.Name, cmp.Or(n.Role, "-"), n.Sessions, 100*n.Ring, free, reserve,
 			clockCell(n.Clock), certificatesCell(n.Certificates), cmp.Or(version.Short(n.Version), "-"), state)
 	}
+
 	printShards(w, s)
 	PrintPlacement(w, s.Placement)
 	printBackup(w, s)
@@ -62,6 +63,7 @@ func printTables(out io.Writer, s *admin.Status, links []linkGroup) error {
 	printStandby(w, s)
 	printSignUp(w, s.SignUp)
 	printMisrouted(w, s)
+
 	return w.Flush()
 }
 
@@ -80,6 +82,7 @@ func printShards(w io.Writer, s *admin.Status) {
 				voters[i] += fmt.Sprintf(" (%d behind)", *v.Behind)
 			}
 		}
+
 		format, rows := "-", "-"
 		if f := shard.Format; f != nil {
 			format = fmt.Sprint("v", f.InUse)
@@ -90,6 +93,7 @@ func printShards(w io.Writer, s *admin.Status) {
 		if shard.Backlog != nil {
 			rows = rowCount(shard.Backlog.Rows)
 		}
+
 		fmt.Fprintf(w, "%d\t%s\t%s\t%s\t%s\n",
 			shard.Number, cmp.Or(shard.Leader, "NONE"), format, rows, strings.Join(voters, ", "))
 	}
@@ -100,6 +104,7 @@ func printBackup(w io.Writer, s *admin.Status) {
 	if b == nil {
 		return
 	}
+
 	name, bytes, state := "-", "-", "ready"
 	if b.Began != nil {
 		name, bytes = b.Name, size(b.Bytes)
@@ -110,6 +115,7 @@ func printBackup(w io.Writer, s *admin.Status) {
 	case b.Why != "":
 		state = "FAILED"
 	}
+
 	fmt.Fprintf(w, "\nLATEST BACKUP\tSIZE\tSCHEDULER\tSTATE\n%s\t%s\t%s\t%s\n", name, bytes, b.Node, state)
 }
 
@@ -136,6 +142,7 @@ func printSearch(w io.Writer, s *admin.Status) {
 			fmt.Fprint(w, "\nSEARCH INDEX\tMESSAGES\tSIZE\tLAG\tSTATE\n")
 			isFirst = false
 		}
+
 		state := "ready"
 		switch {
 		case isCopying(s, n.Name):
@@ -145,6 +152,7 @@ func printSearch(w io.Writer, s *admin.Status) {
 		case n.Search.Built < 1:
 			state = fmt.Sprintf("%.0f%% built", 100*n.Search.Built)
 		}
+
 		fmt.Fprintf(w, "%s\t%d\t%s\t%s\t%s\n",
 			n.Name, n.Search.Messages, size(n.Search.Bytes), rowCount(n.Search.MissingRows), state)
 	}
@@ -159,6 +167,7 @@ func printLinks(w io.Writer, rows []linkGroup) {
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s\t%s\n", region, node, trip, lag, state)
 	}
+
 	if len(rows) > 0 {
 		printRow("\nLINK TO", "PEER", "ROUND TRIP", "PATH", "LAG", "STATE")
 	}
@@ -172,6 +181,7 @@ func printLinks(w io.Writer, rows []linkGroup) {
 				lags = append(lags, *l.LagRows)
 			}
 		}
+
 		first := links[0]
 		region, node, path, state := first.Region, cmp.Or(first.Node, "-"), "direct", "ready"
 		if len(links) > 1 {
@@ -183,6 +193,7 @@ func printLinks(w io.Writer, rows []linkGroup) {
 		if first.IsDown() {
 			state = "NOT READY"
 		}
+
 		trip := rangeCell(trips, func(ms uint64) string { return fmt.Sprint(ms, " ms") })
 		printRow(region, node, trip, path, rangeCell(lags, rowCount), state)
 	}
@@ -205,6 +216,7 @@ func printStandby(w io.Writer, s *admin.Status) {
 		users := cmp.Or(p.Why, fmt.Sprintf("%d of %d", p.Prepared, p.Users))
 		fmt.Fprintf(w, "\nSTANDBY\tUSERS\n%s\t%s\n", p.Region, users)
 	}
+
 	if len(s.Failovers) > 0 {
 		fmt.Fprint(w, "\nSTANDBY FOR\tUSERS SERVED\tSINCE\n")
 	}

@@ -66,8 +66,10 @@ func (t *gcTuner) adjust() {
 	metrics.Read(m)
 	live, withPointers, stacks := m[0].Value.Uint64(), m[1].Value.Uint64(), m[2].Value.Uint64()
 	allocated, now := m[3].Value.Uint64(), time.Now()
+
 	headroom := headroomFor(allocated-t.allocated, now.Sub(t.adjustedAt))
 	t.allocated, t.adjustedAt = allocated, now
+
 	percent := gcPercent(live+stacks, min(withPointers, live)+stacks, headroom)
 	if percent > t.percent+t.percent/8 || percent < t.percent-t.percent/8 { // each change briefly stops the world
 		debug.SetGCPercent(percent)

@@ -69,6 +69,7 @@ func (r *relay) openPort() (*net.UDPConn, error) {
 		if isTaken {
 			continue
 		}
+
 		conn, failure := net.ListenUDP(r.network, net.UDPAddrFromAddrPort(netip.AddrPortFrom(r.bind, port)))
 		if failure == nil {
 			return conn, nil
@@ -78,6 +79,7 @@ func (r *relay) openPort() (*net.UDPConn, error) {
 			break
 		}
 	}
+
 	r.metrics.refuse(noPort)
 	r.mu.Lock()
 	wasFull := r.isFull
@@ -87,6 +89,7 @@ func (r *relay) openPort() (*net.UDPConn, error) {
 		r.log.Warn("the TURN relay cannot open a port: new calls may fail; widen turn.min_port to turn.max_port",
 			"err", err)
 	}
+
 	return nil, err
 }
 
@@ -116,12 +119,14 @@ func (r *relay) add(a *allocation) error {
 	case !r.hasRoomFor(a.user):
 		return errQuota
 	}
+
 	a.quota = r.users[a.user]
 	if a.quota == nil {
 		perSecond := r.rules().bytesPerSecond
 		a.quota = &quota{bytes: rate.NewLimiter(rate.Limit(perSecond), perSecond)}
 		r.users[a.user] = a.quota
 	}
+
 	a.quota.allocations++
 	r.allocations[a.port] = a
 	r.metrics.allocations.Inc()

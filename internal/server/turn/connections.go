@@ -58,6 +58,7 @@ func (l limitedListener) Accept() (net.Conn, error) {
 			<-time.After(acceptPause)
 			continue
 		}
+
 		if admitted := l.clients.admit(conn); admitted != nil {
 			return admitted, nil
 		}
@@ -80,10 +81,12 @@ func (c *connections) admit(conn net.Conn) *clientConn {
 func (c *connections) add(conn net.Conn) (admitted, evicted *clientConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	key, from := clientAt(conn.RemoteAddr()), networkOf(conn.RemoteAddr())
 	if c.isClosed || len(c.waiting[from]) >= waitingPerAddress || c.open[key] != nil {
 		return nil, nil
 	}
+
 	if len(c.open) >= c.max {
 		evicted = c.nextToEvict()
 		if evicted == nil {
@@ -91,6 +94,7 @@ func (c *connections) add(conn net.Conn) (admitted, evicted *clientConn) {
 		}
 		c.remove(evicted)
 	}
+
 	added := &clientConn{Conn: conn, clients: c, key: key, from: from}
 	added.expiry = time.AfterFunc(allocateWithin, func() { _ = added.Close() })
 	c.open[key] = added

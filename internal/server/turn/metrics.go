@@ -34,6 +34,7 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 	refused := with.NewCounterVec(prometheus.CounterOpts{
 		Name: "parley_turn_refused_total", Help: "Requests, connections and packets that the TURN relay refused.",
 	}, []string{"reason"})
+
 	m := &metrics{
 		allocations: with.NewGauge(prometheus.GaugeOpts{
 			Name: "parley_turn_allocations", Help: "Ports of the TURN relay that are in use.",
@@ -45,6 +46,7 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 		fromPeers: bytes.WithLabelValues("received"),
 		refused:   make(map[reason]prometheus.Counter),
 	}
+
 	for _, why := range []reason{
 		badCredentials, tcpAllocation, privateAddress, ownPort, noPort,
 		tooManyAllocations, tooManyBytes, tooManyPermissions, tooManyConnections,

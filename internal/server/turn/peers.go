@@ -25,6 +25,7 @@ func newPeerFilter(t config.TURN) (peerFilter, error) {
 	if behindNAT, err := netip.ParseAddr(t.Address); err == nil {
 		f.own = append(f.own, behindNAT.Unmap()) // in a container, no interface has it
 	}
+
 	interfaces, err := net.InterfaceAddrs()
 	if err != nil {
 		return f, fmt.Errorf("cannot list this machine's addresses: %w", err)
@@ -34,6 +35,7 @@ func newPeerFilter(t config.TURN) (peerFilter, error) {
 			f.addInterface(network)
 		}
 	}
+
 	return f, nil
 }
 

@@ -58,6 +58,7 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 	if err != nil {
 		return nil, fmt.Errorf("turn: %w", err)
 	}
+
 	r := &relay{
 		rules: rules, peers: peers, network: "udp4", metrics: newMetrics(c.Metrics), log: c.Logger,
 		allocations: make(map[uint16]*allocation),
@@ -66,10 +67,12 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 	}
 	r.metrics.ports.Set(float64(peers.ports()))
 	r.clients = newConnections(peers.ports(), r.metrics)
+
 	udp, err := r.listen(ctx, c)
 	if err != nil {
 		return nil, err
 	}
+
 	server := pion.ServerConfig{
 		Realm:         "parley",
 		LoggerFactory: silent,
@@ -87,6 +90,7 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 		server.ListenerConfigs = append(server.ListenerConfigs,
 			pion.ListenerConfig{Listener: l, RelayAddressGenerator: r, PermissionHandler: r.permits})
 	}
+
 	if r.server, err = pion.NewServer(server); err != nil {
 		return nil, errors.Join(fmt.Errorf("turn: %w", err), closeAll(r.streams), udp.Close())
 	}
@@ -101,16 +105,19 @@ func (r *relay) listen(ctx context.Context, c Config) (net.PacketConn, error) {
 	if r.peers.public.Is6() {
 		r.network, tcp, r.local = "udp6", "tcp6", netip.IPv6Loopback()
 	}
+
 	var network net.ListenConfig
 	udp, err := network.ListenPacket(ctx, r.network, c.Settings.Listen)
 	if err != nil {
 		return nil, fmt.Errorf("turn.listen: %w", err)
 	}
+
 	plain, err := network.Listen(ctx, tcp, c.Settings.Listen)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("turn.listen: %w", err), udp.Close())
 	}
 	r.streams = []net.Listener{r.clients.limit(plain)}
+
 	if c.Settings.TLSListen != "" {
 		secure, err := network.Listen(ctx, tcp, c.Settings.TLSListen)
 		if err != nil {
@@ -118,10 +125,12 @@ func (r *relay) listen(ctx context.Context, c Config) (net.PacketConn, error) {
 		}
 		r.streams = append(r.streams, tls.NewListener(r.clients.limit(secure), c.TLS))
 	}
+
 	r.bind = addrPortOf(udp.LocalAddr()).Addr()
 	if !r.bind.IsUnspecified() {
 		r.local = r.bind
 	}
+
 	for _, a := range []net.Addr{udp.LocalAddr(), plain.Addr()} {
 		at := netip.AddrPortFrom(r.peers.public, addrPortOf(a).Port())
 		r.urls = append(r.urls, fmt.Sprintf("turn:%s?transport=%s", at, a.Network()))
