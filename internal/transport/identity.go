@@ -118,6 +118,7 @@ func identityOfCertificate(cert *x509.Certificate) (Identity, error) {
 		if uri.Scheme != scheme {
 			continue
 		}
+
 		node := strings.TrimPrefix(uri.Path, "/")
 		if uri.Host == "" || node == "" || strings.Contains(node, "/") || named.Region != "" {
 			return Identity{}, fmt.Errorf(
@@ -125,6 +126,7 @@ func identityOfCertificate(cert *x509.Certificate) (Identity, error) {
 		}
 		named = Identity{Region: uri.Host, Nodes: []string{node}, Role: uri.Query().Get("role")}
 	}
+
 	if len(named.Nodes) == 0 {
 		return Identity{}, errors.New("the certificate does not identify a node")
 	}

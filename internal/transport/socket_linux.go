@@ -22,6 +22,7 @@ func readTCPCounters(conn syscall.RawConn) (tcpCounters, error) {
 	if err := cmp.Or(err, infoErr, bufferErr); err != nil {
 		return tcpCounters{}, err
 	}
+
 	return tcpCounters{
 		sent:          info.Data_segs_out,
 		retransmitted: info.Total_retrans,

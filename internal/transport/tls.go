@@ -67,6 +67,7 @@ func (n *TLSNetwork) Validity() (own, authority Validity) {
 			intermediates.AddCert(cert)
 		}
 	}
+
 	// The chains are built for the time when the certificate was issued, so that an expired certificate has a result
 	// too.
 	chains, err := node.Leaf.Verify(x509.VerifyOptions{
@@ -78,6 +79,7 @@ func (n *TLSNetwork) Validity() (own, authority Validity) {
 	if err != nil {
 		return own, Validity{} // the authority's certificate is newer
 	}
+
 	for _, chain := range chains { // the chain that is valid longest determines the result
 		if first := ValidityOf(chain[1:]...); first.End.After(authority.End) {
 			authority = first
@@ -86,6 +88,7 @@ func (n *TLSNetwork) Validity() (own, authority Validity) {
 	if !authority.End.IsZero() && authority.End.Before(own.End) {
 		own = authority
 	}
+
 	return own, authority
 }
 
@@ -112,10 +115,12 @@ func (n *TLSNetwork) Dial(ctx context.Context, addr string) (net.Conn, error) {
 func (n *TLSNetwork) dialOver(ctx context.Context, base Network, addr string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, DialTimeout)
 	defer cancel()
+
 	conn, err := base.Dial(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
+
 	current := n.current.Load()
 	secured := tls.Client(&arrivalCounter{Conn: conn}, current)
 	if err := secured.HandshakeContext(ctx); err != nil {
@@ -125,6 +130,7 @@ func (n *TLSNetwork) dialOver(ctx context.Context, base Network, addr string) (n
 		}
 		return nil, fmt.Errorf("TLS with %s: %w", addr, explainRefusal(err, current))
 	}
+
 	return &dialledConn{secured, n, current}, nil
 }
 
@@ -209,10 +215,12 @@ func (c TLSConfig) read() (*tls.Config, error) {
 	if !roots.AppendCertsFromPEM(authorities) {
 		return nil, fmt.Errorf("ca_file: %s: want a PEM-encoded certificate", c.CAFile)
 	}
+
 	own, err := textfile.KeyPair(c.CertFile, c.KeyFile)
 	if err != nil {
 		return nil, fmt.Errorf("cert_file and key_file: %w", err)
 	}
+
 	chain := make([]*x509.Certificate, len(own.Certificate))
 	for i, der := range own.Certificate {
 		if chain[i], err = x509.ParseCertificate(der); err != nil {
@@ -222,6 +230,7 @@ func (c TLSConfig) read() (*tls.Config, error) {
 	if err := verifyChain(roots, chain, false); err != nil {
 		return nil, fmt.Errorf("cert_file: %s: verify against the CA in %s: %w", c.CertFile, c.CAFile, err)
 	}
+
 	named, _ := identityOfCertificate(chain[0]) // verifyChain has checked it
 	err = named.Check(c.Region, c.Node)
 	if err == nil && named.Role != "" {
@@ -233,6 +242,7 @@ func (c TLSConfig) read() (*tls.Config, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cert_file: %s: %w", c.CertFile, err)
 	}
+
 	return &tls.Config{
 		MinVersion:   tls.VersionTLS13,
 		Certificates: []tls.Certificate{own},
@@ -273,10 +283,12 @@ func verifyChain(roots *x509.CertPool, chain []*x509.Certificate, requireRegion 
 	if len(chain) == 0 {
 		return errors.New("no certificate")
 	}
+
 	intermediates := x509.NewCertPool()
 	for _, cert := range chain[1:] {
 		intermediates.AddCert(cert)
 	}
+
 	named, nameErr := identityOfCertificate(chain[0])
 	for _, use := range []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth} {
 		options := x509.VerifyOptions{Roots: roots, Intermediates: intermediates, KeyUsages: []x509.ExtKeyUsage{use}}
@@ -285,6 +297,7 @@ func verifyChain(roots *x509.CertPool, chain []*x509.Certificate, requireRegion 
 			return &CertificateError{chain[0], err}
 		}
 	}
+
 	if requireRegion && named.Region == "" {
 		return &CertificateError{chain[0],
 			errors.New("want a certificate that identifies a region with a URI such as parley://us-east/us-east-1")}

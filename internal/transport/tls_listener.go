@@ -66,6 +66,7 @@ func (l *tlsListener) run() {
 			l.deliver(acceptResult{err: err}) // the caller of Accept decides how long to wait
 			continue
 		}
+
 		select {
 		case l.slots <- struct{}{}:
 			l.running.Go(func() {
@@ -82,15 +83,18 @@ func (l *tlsListener) run() {
 func (l *tlsListener) admit(conn net.Conn) {
 	ctx, cancel := context.WithTimeout(l.ctx, DialTimeout)
 	defer cancel()
+
 	secured := tls.Server(conn, l.network.current.Load())
 	err := secured.HandshakeContext(ctx)
 	if err == nil && l.deliver(acceptResult{conn: secured}) {
 		return
 	}
+
 	_ = conn.Close() // it was refused, or the listener is closed
 	if err == nil || l.ctx.Err() != nil {
 		return
 	}
+
 	from := conn.RemoteAddr()
 	var network net.Error
 	switch {

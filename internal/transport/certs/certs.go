@@ -53,10 +53,12 @@ func MakeFor(dir, region, role string, nodes ...string) error {
 			return err
 		}
 	}
+
 	ca, err := OpenAuthority(dir)
 	if err != nil {
 		return err
 	}
+
 	for _, node := range nodes {
 		if err := ca.Issue(dir, region, role, node); err != nil {
 			return err
@@ -76,6 +78,7 @@ func OpenAuthority(dir string) (*Authority, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return nil, err
 	}
+
 	certFile, keyFile := filepath.Join(dir, authority+".pem"), filepath.Join(dir, authority+".key")
 	_, certErr := os.Stat(certFile)
 	_, keyErr := os.Stat(keyFile)
@@ -93,6 +96,7 @@ func OpenAuthority(dir string) (*Authority, error) {
 			return nil, fmt.Errorf("certificate authority: %w", err)
 		}
 	}
+
 	ca, err := textfile.KeyPair(certFile, keyFile)
 	if err != nil {
 		return nil, fmt.Errorf(
@@ -102,6 +106,7 @@ func OpenAuthority(dir string) (*Authority, error) {
 	if !ca.Leaf.IsCA || time.Now().After(ca.Leaf.NotAfter) {
 		return nil, fmt.Errorf("%s: want a certificate authority that has not expired", certFile)
 	}
+
 	return &Authority{file: certFile, pair: ca}, nil
 }
 
@@ -118,6 +123,7 @@ func (a *Authority) Issue(dir, region, role, node string) error {
 	if region != "" {
 		template.URIs = []*url.URL{transport.NodeURI(region, node, role)}
 	}
+
 	if err := issue(dir, node, template, &a.pair); err != nil {
 		return fmt.Errorf("certificate for node %s: %w", node, err)
 	}
@@ -145,6 +151,7 @@ func issue(dir, name string, template *x509.Certificate, ca *tls.Certificate) er
 	if err != nil {
 		return err
 	}
+
 	parent, signer := template, crypto.PrivateKey(key)
 	if ca != nil {
 		parent, signer = ca.Leaf, ca.PrivateKey
@@ -153,10 +160,12 @@ func issue(dir, name string, template *x509.Certificate, ca *tls.Certificate) er
 	if err != nil {
 		return err
 	}
+
 	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
 	if err != nil {
 		return err
 	}
+
 	if err := write(filepath.Join(dir, name+".key"), "PRIVATE KEY", keyDER); err != nil {
 		return err
 	}

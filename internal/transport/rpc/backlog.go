@@ -52,6 +52,7 @@ type backlog struct {
 func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
 	t, now := b.conn.takeTraffic(), time.Now()
 	b.isHeldUp = t.hasReceived && t.isSendLate
+
 	if t.hasSentLarge {
 		b.sentLargeAt = now
 	}
@@ -59,12 +60,14 @@ func (b *backlog) update(ctx context.Context) (isAlive, isCongested bool) {
 	if !hasHeartbeats && now.Sub(b.sentLargeAt) < maxWritePause {
 		t.hasReceived = true // the network accepts an upload, behind which the request for heartbeats has to wait
 	}
+
 	isCongested = b.reportProgress(ctx, t, now)
 	if t.hasReceived {
 		b.receivedAt = now
 	} else if hasHeartbeats && transport.QueueDelay(b.conn.Conn) >= minQueueDelay {
 		isCongested = true // perhaps by other connections
 	}
+
 	if isCongested {
 		b.congestedAt = now
 	}
@@ -87,17 +90,20 @@ func (b *backlog) reportProgress(ctx context.Context, t traffic, now time.Time) 
 	b.mu.Lock()
 	caughtUpTo := b.caughtUpTo
 	b.mu.Unlock()
+
 	// A server that receives nothing closes the connection, so even its heartbeats show that an upload advances.
 	isSending := t.hasSentLarge || (t.hasReceived && b.sentLargeAt.After(caughtUpTo))
 	if !t.isReceiving && !isSending {
 		return false
 	}
+
 	isCongested = b.echoedAt.After(caughtUpTo)
 	if isCongested {
 		b.conn.calls.reportMovedSince(caughtUpTo.Add(-responseTime))
 	} else {
 		b.conn.calls.reportMovedSince(b.updatedAt)
 	}
+
 	b.echoedAt = now
 	go b.echo(ctx, now)
 	return isCongested

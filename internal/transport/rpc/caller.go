@@ -50,6 +50,7 @@ func checkOptions(checks []Check) []grpc.ServerOption {
 		}
 		return nil
 	}
+
 	return []grpc.ServerOption{
 		grpc.Creds(certificateCredentials{insecure.NewCredentials()}),
 		grpc.UnaryInterceptor(func(

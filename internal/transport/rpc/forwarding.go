@@ -37,6 +37,7 @@ func invokeForwarded(
 ) error {
 	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(ctx, progressHeader, "1"))
 	defer cancel()
+
 	stream, err := conn.NewStream(ctx, &grpc.StreamDesc{ServerStreams: true}, method, opts...)
 	if err != nil {
 		return err
@@ -44,6 +45,7 @@ func invokeForwarded(
 	if err := stream.SendMsg(request); err != nil {
 		return err
 	}
+
 	header, _ := stream.Header() // RecvMsg returns the error
 	hasProgress := len(header.Get(progressHeader)) > 0
 	for err = stream.RecvMsg(reply); err == nil; { // an empty message leaves reply empty
@@ -93,6 +95,7 @@ func sendProgress(stream grpc.ServerStream) (_ context.Context, stop func()) {
 	if len(metadata.ValueFromIncomingContext(ctx, progressHeader)) == 0 {
 		return ctx, func() {}
 	}
+
 	reported, stopped := make(chan struct{}, 1), make(chan struct{})
 	var sending sync.WaitGroup
 	sending.Go(func() {
@@ -106,12 +109,14 @@ func sendProgress(stream grpc.ServerStream) (_ context.Context, stop func()) {
 			}
 		}
 	})
+
 	ctx = progress.WithObserver(ctx, func() {
 		select {
 		case reported <- struct{}{}:
 		default:
 		}
 	})
+
 	return ctx, func() {
 		close(stopped)
 		sending.Wait()

@@ -89,8 +89,10 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 	if how.pace != nil {
 		defer how.pace.Suspect()
 	}
+
 	w.extraBeats.Store(extraBeats(dialled))
 	go measureRoundTrips(ctx, conn, w)
+
 	queue := &backlog{client: conn, conn: w, updatedAt: time.Now()}
 	maxMissed := max(maxMissedBeats, int64(how.silence/heartbeatInterval))
 	stopHeartbeats := startHeartbeats(ctx, conn, w)            // nil while the connection is quiet
@@ -100,6 +102,7 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		case <-w.done:
 			return
 		}
+
 		hasRead, isCongested := queue.update(ctx)
 		if isCongested && how.pace != nil {
 			how.pace.NoteCongestion()
@@ -107,11 +110,13 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 		if queue.isLoaded() && how.pace != nil {
 			how.pace.NoteLoad()
 		}
+
 		isQuiet := how.pace != nil && how.pace.IsQuiet()
 		if queue.mayBeRetransmitting() {
 			left = max(left, 2) // for one more interval
 		}
 		left--
+
 		switch {
 		case hasRead && isQuiet:
 			left = maxQuietBeats
@@ -128,6 +133,7 @@ func closeWhenSilent(conn *grpc.ClientConn, w *monitoredConn, dialled time.Durat
 			left = maxMissed
 		}
 	}
+
 	_ = w.Close() // gRPC sees the closed connection and dials again
 }
 

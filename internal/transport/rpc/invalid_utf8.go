@@ -67,6 +67,7 @@ func decodeFields(data []byte, m protoreflect.Message) error {
 		if size < 0 {
 			return protowire.ParseError(size)
 		}
+
 		_, _, tagSize := protowire.ConsumeTag(data)
 		content, _ := protowire.ConsumeBytes(data[tagSize:size])
 		field := m.Descriptor().Fields().ByNumber(number)
@@ -74,6 +75,7 @@ func decodeFields(data []byte, m protoreflect.Message) error {
 		if field != nil && !field.IsMap() && wireType == protowire.BytesType {
 			kind = field.Kind()
 		}
+
 		var err error
 		switch {
 		case kind == protoreflect.StringKind && field.IsList():
@@ -90,6 +92,7 @@ func decodeFields(data []byte, m protoreflect.Message) error {
 		if err != nil {
 			return err
 		}
+
 		data = data[size:]
 	}
 	return nil

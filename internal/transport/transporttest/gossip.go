@@ -45,6 +45,7 @@ func (p *Gossip) Listen(
 	if err != nil {
 		return nil, err
 	}
+
 	g := &gossipTransport{
 		all:      p,
 		network:  network,
@@ -56,6 +57,7 @@ func (p *Gossip) Listen(
 		closed:   make(chan struct{}),
 	}
 	go g.accept()
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.ports[address] = g

@@ -40,6 +40,7 @@ func (m *memory) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if l == nil {
 		return nil, syscall.ECONNREFUSED
 	}
+
 	here, there := newConns(from, l.addr)
 	select {
 	case l.conns <- there:

@@ -78,6 +78,7 @@ func (r *route) transmit(ctx context.Context, size int) (taken int, sent time.Ti
 		if ctx.Err() != nil {
 			return size, time.Now()
 		}
+
 		r.mu.Lock()
 		isTooLarge := r.maxPacket > 0 && size > r.maxPacket
 		isHeld := r.cut && r.bandwidth > 0 // otherwise it would all arrive at once after the cut
@@ -86,6 +87,7 @@ func (r *route) transmit(ctx context.Context, size int) (taken int, sent time.Ti
 			r.mu.Unlock()
 			break
 		}
+
 		changed := r.changed
 		r.mu.Unlock()
 		select {
@@ -93,9 +95,11 @@ func (r *route) transmit(ctx context.Context, size int) (taken int, sent time.Ti
 		case <-ctx.Done():
 		}
 	}
+
 	if wait := time.Until(sent) - queueTime; wait > 0 {
 		retry.Sleep(ctx, wait)
 	}
+
 	return taken, sent
 }
 

@@ -28,17 +28,20 @@ func (w *WAN) connect(ctx context.Context, addr string, to, from *route) (net.Co
 	if err != nil {
 		return nil, err
 	}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.ctx.Err() != nil {
 		return nil, errors.Join(net.ErrClosed, base.Close())
 	}
+
 	in, remoteIn := net.Pipe()
 	out, remoteOut := net.Pipe()
 	c := &conn{base: base, reader: in, writer: out}
 	w.running.Go(func() {
 		c.run(w.ctx, newDirection(to, w.cfg.BufferBytes), newDirection(from, w.cfg.BufferBytes), remoteIn, remoteOut)
 	})
+
 	return c, nil
 }
 
@@ -49,6 +52,7 @@ func (c *conn) run(ctx context.Context, to, from *direction, in, out net.Conn) {
 		_ = c.Close()
 		_ = c.base.Close()
 	})()
+
 	var receiving sync.WaitGroup
 	receiving.Go(func() {
 		err := from.copy(ctx, in, c.base, func() {})
@@ -57,6 +61,7 @@ func (c *conn) run(ctx context.Context, to, from *direction, in, out net.Conn) {
 		}
 		_ = in.Close()
 	})
+
 	err := to.copy(ctx, c.base, out, func() {
 		// The other side has closed the connection. This information is delayed as well.
 		_ = from.route.waitArrival(ctx, from.route.nextDeparture())
@@ -68,6 +73,7 @@ func (c *conn) run(ctx context.Context, to, from *direction, in, out net.Conn) {
 	if errors.Is(err, io.EOF) {
 		_ = c.base.Close() // the user's Close has arrived
 	}
+
 	receiving.Wait()
 	_ = c.base.Close()
 }

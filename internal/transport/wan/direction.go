@@ -41,6 +41,7 @@ func (d *direction) copy(ctx context.Context, dst io.Writer, src io.Reader, refu
 	sending, stopSending := context.WithCancel(ctx)
 	defer stopSending()
 	go d.readFrom(sending, src)
+
 	for {
 		c := d.pop()
 		err := d.route.waitArrival(ctx, c.sent)

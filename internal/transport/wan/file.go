@@ -37,10 +37,12 @@ func parse(data []byte, regions []string) (*Table, error) {
 	if len(file.RTT) == 0 {
 		return nil, errors.New("rtt_ms is missing: " + fileFormat)
 	}
+
 	listed, err := parsePairs("rtt_ms", file.RTT, oneWayOf)
 	if err != nil {
 		return nil, err
 	}
+
 	known := make(map[string]bool)
 	for pair := range listed {
 		known[pair.from] = true
@@ -49,6 +51,7 @@ func parse(data []byte, regions []string) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	bandwidth, err := parsePairs("bandwidth_kbit", file.Bandwidth, bandwidthOf)
 	if err != nil {
 		return nil, err
@@ -58,6 +61,7 @@ func parse(data []byte, regions []string) (*Table, error) {
 			return nil, fmt.Errorf("bandwidth_kbit: unknown region %q: want one that rtt_ms lists", pair.from)
 		}
 	}
+
 	return &Table{oneWay: oneWay, bandwidth: bandwidth}, nil
 }
 
@@ -72,6 +76,7 @@ func parsePairs[V any](
 			if _, twice := values[forward]; twice || a == b {
 				return nil, fmt.Errorf("%s.%s.%s: want two different regions, and each pair only once", section, a, b)
 			}
+
 			value, err := valueOf(pairs[a][b])
 			if err != nil {
 				return nil, fmt.Errorf("%s.%s.%s: %w", section, a, b, err)
@@ -79,6 +84,7 @@ func parsePairs[V any](
 			values[forward], values[backward] = value, value
 		}
 	}
+
 	return values, nil
 }
 
@@ -103,6 +109,7 @@ func delaysBetween(
 			return nil, fmt.Errorf("unknown region %q: want one of %s", region, names)
 		}
 	}
+
 	oneWay := uniform(twinDelay, regions)
 	for _, from := range regions {
 		for _, to := range regions {
@@ -113,6 +120,7 @@ func delaysBetween(
 			}
 		}
 	}
+
 	return oneWay, nil
 }
 

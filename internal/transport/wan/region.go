@@ -24,12 +24,14 @@ func (r *region) Listen(ctx context.Context, addr string) (net.Listener, error) 
 	if err := r.wan.checkRegion(r.name); err != nil {
 		return nil, err
 	}
+
 	r.wan.mu.Lock() // whoever reaches the listener must then find its region
 	defer r.wan.mu.Unlock()
 	l, err := r.wan.base.Listen(ctx, addr)
 	if err != nil {
 		return nil, err
 	}
+
 	host, port, err := net.SplitHostPort(l.Addr().String())
 	if err != nil {
 		return nil, errors.Join(err, l.Close())
@@ -37,6 +39,7 @@ func (r *region) Listen(ctx context.Context, addr string) (net.Listener, error) 
 	if ip := net.ParseIP(host); ip != nil && ip.IsUnspecified() {
 		host = ""
 	}
+
 	// The entry remains after the listener is closed, so that dialling a stopped node is delayed too.
 	r.wan.regionByAddress[net.JoinHostPort(host, port)] = r.name
 	return l, nil
@@ -48,6 +51,7 @@ func (r *region) Dial(ctx context.Context, addr string) (net.Conn, error) {
 	if err := w.checkRegion(r.name); err != nil {
 		return nil, err
 	}
+
 	destination := w.regionOf(addr)
 	if destination == "" || destination == r.name {
 		c, err := w.base.Dial(ctx, addr)
@@ -57,6 +61,7 @@ func (r *region) Dial(ctx context.Context, addr string) (net.Conn, error) {
 		}
 		_ = c.Close() // another region has just begun to listen there, and this connection would escape delays and cuts
 	}
+
 	c, err := w.dial(ctx, addr, w.routes[routeKey{r.name, destination}], w.routes[routeKey{destination, r.name}])
 	if err != nil {
 		if w.ctx.Err() != nil {

@@ -45,6 +45,7 @@ func New(base transport.Network, table *Table, cfg Config) *WAN {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
+
 	w := &WAN{
 		base:            base,
 		cfg:             cfg,
@@ -57,6 +58,7 @@ func New(base transport.Network, table *Table, cfg Config) *WAN {
 			w.routes[routeKey{from, to}] = newRoute(table.OneWay(from, to), table.Bandwidth(from, to))
 		}
 	}
+
 	w.ctx, w.cancel = context.WithCancel(context.Background())
 	return w
 }
