@@ -22,6 +22,7 @@ type Writer struct {
 func (e *Writer) Write(p []byte) (int, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	data := slices.Concat(e.partial, p)
 	out := make([]byte, 0, len(data))
 	for len(data) > 0 && utf8.FullRune(data) {
@@ -37,6 +38,7 @@ func (e *Writer) Write(p []byte) (int, error) {
 		}
 		data = data[size:]
 	}
+
 	e.partial = append([]byte(nil), data...)
 	if _, err := e.To.Write(out); err != nil {
 		return 0, err

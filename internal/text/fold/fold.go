@@ -63,11 +63,13 @@ func AppendRune(dst []byte, r rune) []byte {
 	if unicode.Is(accents, r) || IsInvisible(r) {
 		return dst
 	}
+
 	var buf [utf8.UTFMax]byte
 	parts := norm.NFKD.Properties(buf[:utf8.EncodeRune(buf[:], r)]).Decomposition()
 	if parts == nil {
 		return appendLower(dst, r)
 	}
+
 	for len(parts) > 0 {
 		part, size := utf8.DecodeRune(parts)
 		parts = parts[size:]

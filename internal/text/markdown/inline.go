@@ -161,6 +161,7 @@ func (s *scanner) delimiter() {
 			}
 		}
 	}
+
 	after := s.text[s.at+len(mark):]
 	if o, isOpen := s.open[mark]; isOpen && canClose(mark, s.before, after) {
 		delete(s.open, mark)
@@ -175,6 +176,7 @@ func (s *scanner) delimiter() {
 			return
 		}
 	}
+
 	isOpener := tags[mark] != nil && canOpen(mark, s.before, after)
 	s.literal(len(mark))
 	if isOpener {

@@ -48,11 +48,13 @@ func write(nodes []node, hasURLs bool) string {
 		case "li":
 			text = n.attr + " " + strings.ReplaceAll(text, "\n", "\n  ")
 		}
+
 		if i > 0 {
 			out.WriteString(separator(nodes[i-1].tag, n.tag))
 		}
 		out.WriteString(text)
 	}
+
 	return out.String()
 }
 

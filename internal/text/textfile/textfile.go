@@ -43,6 +43,7 @@ func Decode(data []byte) []byte {
 	if err != nil || bytes.Equal(text, data) {
 		return data
 	}
+
 	length, ascii := 0, 0
 	for _, c := range string(text) {
 		if c == utf8.RuneError || (unicode.IsControl(c) && c != '\n' && c != '\r' && c != '\t') {
@@ -53,6 +54,7 @@ func Decode(data []byte) []byte {
 			ascii++
 		}
 	}
+
 	// Random bytes are mostly valid UTF-16 too. Text of operators in UTF-16 has ASCII letters, digits or line ends.
 	if utf8Marked := bytes.HasSuffix(data, text); !utf8Marked && 8*ascii < length {
 		return data

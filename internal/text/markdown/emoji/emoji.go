@@ -90,6 +90,7 @@ func Named(name string) string {
 	if country, is := strings.CutPrefix(name, "flag-"); is && len(country) == 2 && isLowercase(country) {
 		return strings.Map(func(r rune) rune { return '🇦' + r - 'a' }, country)
 	}
+
 	for _, candidate := range []string{
 		name,
 		strings.ReplaceAll(name, "-", "_"),

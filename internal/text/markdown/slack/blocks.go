@@ -108,6 +108,7 @@ func (c *converter) element(e *value) string {
 	case "text":
 		return escape(rawText(e))
 	}
+
 	if text := e.get("text"); text.isObject() {
 		return c.element(text)
 	}
@@ -126,9 +127,11 @@ func (c *converter) codeElement(e *value) string {
 			return text + " (" + url + ")"
 		}
 	}
+
 	if id := e.get("channel_id").optional(); e.get("type").optional() == "channel" {
 		text, _ = c.workspace.channel(id, c.labels[id])
 	}
+
 	text = cmp.Or(text, url)
 	if text == "" {
 		text = strings.ReplaceAll(c.element(e), `\`, "")
@@ -154,6 +157,7 @@ func (c *converter) richText(section *value) string {
 		texts[i] = c.element(e)
 		c.hasGap = c.hasGap || (texts[i] == "" && e.get("type").optional() != "text")
 	}
+
 	var out bytes.Buffer
 	var closing []string // the marks with which out ends, the outermost first
 	for i, e := range elements {
@@ -166,6 +170,7 @@ func (c *converter) richText(section *value) string {
 		case "user", "usergroup", "broadcast", "link", "message_mention":
 			text = setApart(text, lastOf(&out), firstRune(texts[i+1]))
 		}
+
 		for line := range strings.Lines(text) {
 			words := strings.TrimSpace(line)
 			before, after, _ := strings.Cut(line, words)
@@ -173,6 +178,7 @@ func (c *converter) richText(section *value) string {
 			if before != "" || words == "" {
 				closing = nil
 			}
+
 			var marks []string
 			if words != "" && mayOpen(lastOf(&out)) && !isWord(firstRune(cmp.Or(after, texts[i+1]))) {
 				marks = marksOf(style)
@@ -181,11 +187,13 @@ func (c *converter) richText(section *value) string {
 			for ; shared < min(len(marks), len(closing)) && marks[shared] == closing[shared]; shared++ {
 				out.Truncate(out.Len() - len(marks[shared]))
 			}
+
 			out.WriteString(strings.Join(marks[shared:], "") + words)
 			for _, mark := range slices.Backward(marks) {
 				out.WriteString(mark)
 			}
 			out.WriteString(after)
+
 			if after == "" {
 				closing = marks
 			} else {
@@ -193,6 +201,7 @@ func (c *converter) richText(section *value) string {
 			}
 		}
 	}
+
 	return escapeLines(out.String())
 }
 

@@ -46,10 +46,12 @@ func (w *Workspace) Convert(x Exported) []Message {
 			c.attachment(a)
 		}
 	}
+
 	c.begin("")
 	for _, note := range x.Notes {
 		c.add(part{}, c.mrkdwn(x.protect(note), syntax{}))
 	}
+
 	text := c.text.String()
 	if !x.IsByBot && strings.ContainsAny(text, `\`+typedBackslash) {
 		text = unescape(text)
@@ -57,9 +59,11 @@ func (w *Workspace) Convert(x Exported) []Message {
 	if x.Relink != nil {
 		text = x.Relink(text)
 	}
+
 	if len(text) <= event.MaxText && text != "" {
 		return []Message{{Text: text, Data: c.encode(), Mentions: c.mentions}}
 	}
+
 	var messages []Message
 	for _, piece := range split(text) {
 		messages = append(messages, Message{Text: piece, Mentions: c.mentions})
@@ -74,26 +78,31 @@ func (w *Workspace) body(x *Exported) *converter {
 	if len(x.Blocks) > 0 {
 		labels = labelsIn(x.protect(x.Text))
 	}
+
 	begin := func() *converter {
 		c := &converter{workspace: w, labels: labels, layout: layout{extraBytes: maxHistoryBytes}}
 		c.begin("")
 		return c
 	}
+
 	c, blocks := begin(), x.list(x.Blocks).objects()
 	for _, b := range blocks {
 		before := c.added
 		c.block(b)
 		c.hasGap = c.hasGap || (c.added == before && b.get("type").optional() != "divider")
 	}
+
 	if c.added == 0 {
 		c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
 		return c
 	}
+
 	isRichText := func(b *value) bool { return b.get("type").optional() == "rich_text" }
 	// A bot's text may be only a summary for notifications.
 	if !c.hasGap || x.IsByBot || strings.TrimSpace(x.Text) == "" || !slices.ContainsFunc(blocks, isRichText) {
 		return c
 	}
+
 	c = begin()
 	c.add(part{}, c.mrkdwn(x.protect(x.Text), syntax{hasMarks: true}))
 	for _, b := range slices.DeleteFunc(blocks, isRichText) {
@@ -163,11 +172,13 @@ func split(text string) (pieces []string) {
 		if strings.TrimSpace(piece) == "" {
 			continue
 		}
+
 		if fence := openFence(piece); fence != "" && len(fence) <= maxFence {
 			piece, text = piece+"\n"+fence, fence+"\n"+text
 		}
 		pieces = append(pieces, piece)
 	}
+
 	if strings.TrimSpace(text) != "" {
 		pieces = append(pieces, text)
 	}

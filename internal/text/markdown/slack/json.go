@@ -71,6 +71,7 @@ func repair(body []byte) (repaired []byte, deepest int) {
 		}
 		repaired = append(repaired, body[i])
 	}
+
 	return repaired, deepest
 }
 

@@ -56,16 +56,19 @@ func (l *layout) addIndented(p part, text string) {
 	if strings.TrimSpace(text) == "" {
 		return
 	}
+
 	l.added++
 	if l.isTruncated {
 		return
 	}
+
 	if l.text.Len() > 0 {
 		l.text.WriteByte('\n')
 	}
 	if room := event.MaxText + l.extraBytes - l.text.Len() - len("\n"+ellipsis); len(text) > room {
 		text, l.isTruncated = cut(text, max(room, 0))+ellipsis, true
 	}
+
 	l.text.WriteString(text)
 	p.Lines = strings.Count(text, "\n") + 1
 	l.addPart(p)

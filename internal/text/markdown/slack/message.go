@@ -37,9 +37,11 @@ func Convert(body []byte) (Message, error) {
 	if err != nil {
 		return Message{}, err
 	}
+
 	c := converter{linksNames: payload.get("link_names").isOn() || payload.get("parse").optional() == "full"}
 	c.begin("")
 	c.blocks(payload.get("blocks"))
+
 	// Blocks replace the text, but its mentions still notify.
 	text := c.mrkdwn(payload.get("text").text(), syntax{hasMarks: !payload.get("mrkdwn").isOff()})
 	if c.added == 0 {
@@ -48,12 +50,14 @@ func Convert(body []byte) (Message, error) {
 	for _, a := range payload.get("attachments").objects() {
 		c.attachment(a)
 	}
+
 	switch {
 	case *payload.err != nil:
 		return Message{}, *payload.err
 	case c.added == 0:
 		return Message{}, errors.New("text: missing, and no block or attachment contains text")
 	}
+
 	m := Message{Text: c.text.String(), Data: c.encode(), Mentions: c.mentions}
 	if ref, err := event.ParseID(payload.get("thread_ts").optional()); err == nil { // Slack's own IDs mean nothing here
 		m.Ref, m.InThread = ref, !payload.get("reply_broadcast").isOn()
@@ -66,6 +70,7 @@ func (c *converter) attachment(a *value) {
 	before := c.added
 	c.begin("")
 	c.add(part{}, c.mrkdwn(a.get("pretext").text(), syntax{hasMarks: true}))
+
 	c.begin(colorOf(a.get("color").optional()))
 	c.add(part{Role: roleAuthor}, c.label(a.get("author_name").optional(), a.get("author_link").optional()))
 	c.add(part{Role: roleTitle}, bold(c.label(a.get("title").text(), a.get("title_link").optional())))
@@ -73,10 +78,12 @@ func (c *converter) attachment(a *value) {
 	for _, f := range a.get("fields").objects() {
 		c.field(f)
 	}
+
 	c.blocks(a.get("blocks"))
 	if fallback := a.get("fallback").text(); c.added == before {
 		c.add(part{}, c.mrkdwn(fallback, syntax{}))
 	}
+
 	c.add(part{}, image("", cmp.Or(a.get("image_url").optional(), a.get("thumb_url").optional())))
 	for _, action := range a.get("actions").items() {
 		if url := action.get("url").optional(); url != "" { // other actions need a Slack app

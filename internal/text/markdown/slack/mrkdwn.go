@@ -114,6 +114,7 @@ func (c *converter) inline(line string, s syntax) string {
 		}
 		spans = append(spans, found)
 	}
+
 	var out strings.Builder
 	from := 0
 	for _, found := range spans {
@@ -169,6 +170,7 @@ func setApart(markdown string, before, after rune) string {
 		}
 		return markdown
 	}
+
 	if webURL.MatchString(markdown) && !unicode.IsSpace(after) && !strings.ContainsRune(".,;:!?)*_~", after) {
 		markdown += " " // or a bare URL would include what follows
 	}
@@ -197,6 +199,7 @@ func (c *converter) reference(text string) (words, url string) {
 	target, label, _ := strings.Cut(text[1:len(text)-1], "|")
 	target, label = strings.TrimSpace(target), strings.TrimSpace(label)
 	name, arguments, _ := strings.Cut(target[1:], "^")
+
 	switch {
 	case target[0] == '@' && c.workspace != nil:
 		return c.member(name, strings.TrimPrefix(label, "@")), ""
