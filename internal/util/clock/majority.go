@@ -29,12 +29,14 @@ func Majority(others []Offset) (ahead time.Duration, known bool) {
 	if len(others) == 0 {
 		return 0, false
 	}
+
 	all := make([]time.Duration, 1, len(others)+1) // starts with this node's clock, whose offset is 0
 	for _, o := range others {
 		all = append(all, o.minimum())
 	}
 	slices.Sort(all)
 	median := all[len(all)/2] // belongs to the majority, if there is one
+
 	agree := 0
 	for _, offset := range all {
 		if (offset - median).Abs() <= MaxOffset {
@@ -44,5 +46,6 @@ func Majority(others []Offset) (ahead time.Duration, known bool) {
 	if 2*agree <= len(all) {
 		return 0, false
 	}
+
 	return median, true
 }

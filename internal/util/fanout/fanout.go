@@ -29,6 +29,7 @@ func Stream[Target, Value any](
 		defer asking.Wait()
 		ctx, cancel := context.WithCancel(ctx)
 		defer cancel()
+
 		answers, arrivals := make([]Answer[Target, Value], len(targets)), make(chan int, len(targets))
 		for i, target := range targets {
 			asking.Go(func() {
@@ -39,6 +40,7 @@ func Stream[Target, Value any](
 				arrivals <- i
 			})
 		}
+
 		for range targets {
 			if i := <-arrivals; !yield(i, answers[i]) {
 				return

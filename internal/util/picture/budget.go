@@ -63,6 +63,7 @@ func checkBudget(data []byte, format string, about image.Config) error {
 func decodeCost(data []byte, format string, about image.Config) (memory int64, scans int) {
 	pixels := int64(about.Width+32) * int64(about.Height+32) // decoders round up to whole blocks
 	memory = int64(len(data)) + 1<<20                        // with tables and buffers
+
 	switch format {
 	case "jpeg":
 		perBlock, scans := jpegCost(data)
@@ -85,6 +86,7 @@ func decodeCost(data []byte, format string, about image.Config) (memory int64, s
 	case "gif": // only the first frame, which is copied if it is interlaced
 		return memory + 2*pixels, 0
 	}
+
 	if bytes.Contains(data, []byte("VP8L")) || bytes.Contains(data, []byte("ALPH")) { // WebP with a lossless chunk
 		return 2*memory + webpTreeBytes + 10*pixels, 0
 	}
@@ -102,16 +104,19 @@ func jpegCost(data []byte) (perBlock int64, scans int) {
 		endOfImage   = 0xd9
 		startOfScan  = 0xda
 	)
+
 	for {
 		i := bytes.IndexByte(data, 0xff)
 		if i < 0 || len(data) < i+4 || data[i+1] == endOfImage {
 			return perBlock, scans
 		}
+
 		marker := data[i+1]
 		if marker == 0 || marker == 0xff || (marker >= firstRestart && marker <= startOfImage) { // no segment follows
 			data = data[i+1:]
 			continue
 		}
+
 		end := min(i+2+max(int(binary.BigEndian.Uint16(data[i+2:])), 2), len(data))
 		switch {
 		case marker == startOfScan:
@@ -145,6 +150,7 @@ func decodeWithinBudget(ctx context.Context, data []byte) (picture image.Image, 
 			err = fmt.Errorf("the decoder failed: %v", cause)
 		}
 	}()
+
 	about, format, err := image.DecodeConfig(bytes.NewReader(data))
 	if err == nil {
 		err = checkBudget(data, format, about)
@@ -152,6 +158,7 @@ func decodeWithinBudget(ctx context.Context, data []byte) (picture image.Image, 
 	if err != nil {
 		return nil, err
 	}
+
 	picture, _, err = image.Decode(interruptibleReader{ctx, bytes.NewReader(data)})
 	if err != nil && ctx.Err() != nil {
 		return nil, ctx.Err() // the decoders report it as a damaged image

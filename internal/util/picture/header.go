@@ -35,6 +35,7 @@ func displaySize(head []byte, rest io.Reader) image.Point {
 		}
 		size, isSideways = image.Pt(about.Width, about.Height), orientation(head) >= 5
 	}
+
 	if min(size.X, size.Y) < 1 || max(size.X, size.Y) > maxPictureSide {
 		return image.Point{}
 	}
@@ -95,10 +96,12 @@ func tiffOrientation(tiff []byte) int {
 	if len(tiff) < 8 {
 		return 1
 	}
+
 	at := int64(order.Uint32(tiff[4:]))
 	if at+2 > int64(len(tiff)) {
 		return 1
 	}
+
 	entries := tiff[at+2:]
 	for range min(int(order.Uint16(tiff[at:])), len(entries)/entryBytes) {
 		if turn := order.Uint16(entries[8:]); order.Uint16(entries) == orientationTag && turn >= 1 && turn <= 8 {
@@ -117,10 +120,12 @@ func avifSize(head []byte) (size image.Point, isSideways bool) {
 	if len(meta) < versionBytes {
 		return size, false
 	}
+
 	primary, itemProperties := findBox(meta[versionBytes:], "pitm"), findBox(meta[versionBytes:], "iprp")
 	if len(primary) < versionBytes {
 		return size, false
 	}
+
 	used := propertiesOf(bigEndian(primary[versionBytes:]), findBox(itemProperties, "ipma"))
 	index := 0
 	for name, content := range boxes(findBox(itemProperties, "ipco")) {
@@ -133,6 +138,7 @@ func avifSize(head []byte) (size image.Point, isSideways bool) {
 			isSideways = content[0]%2 == 1
 		}
 	}
+
 	return size, isSideways
 }
 
@@ -141,6 +147,7 @@ func propertiesOf(item int, ipma []byte) map[int]bool {
 	if len(ipma) < 8 {
 		return nil
 	}
+
 	idBytes, indexBytes := 2+2*min(int(ipma[0]), 1), 1+int(ipma[3]&1) // by version, and by flag
 	for rest := ipma[8:]; len(rest) > idBytes; {
 		end := idBytes + 1 + int(rest[idBytes])*indexBytes

@@ -29,10 +29,12 @@ func preview(picture image.Image, turn int) []byte {
 	size := picture.Bounds().Size()
 	longer := max(size.X, size.Y)
 	width, height := max(size.X*previewSide/longer, 1), max(size.Y*previewSide/longer, 1)
+
 	small := image.NewRGBA(image.Rect(0, 0, width, height))
 	draw.Draw(small, small.Bounds(), image.White, image.Point{}, draw.Src) // behind what is transparent
 	draw.ApproxBiLinear.Scale(small, small.Bounds(), picture, picture.Bounds(), draw.Over, nil)
 	small = orient(small, turn)
+
 	for quality := 60; quality > 0; quality -= 20 {
 		var out bytes.Buffer
 		err := jpeg.Encode(&out, small, &jpeg.Options{Quality: quality})
@@ -48,11 +50,13 @@ func orient(from *image.RGBA, turn int) *image.RGBA {
 	if turn <= 1 {
 		return from
 	}
+
 	w, h := from.Rect.Dx(), from.Rect.Dy()
 	to := image.NewRGBA(image.Rect(0, 0, w, h))
 	if turn >= 5 {
 		to = image.NewRGBA(image.Rect(0, 0, h, w))
 	}
+
 	for y := range h {
 		for x := range w {
 			left, top := x, y // where the pixel goes
@@ -75,5 +79,6 @@ func orient(from *image.RGBA, turn int) *image.RGBA {
 			to.SetRGBA(left, top, from.RGBAAt(x, y))
 		}
 	}
+
 	return to
 }

@@ -24,23 +24,27 @@ func (t RoundTripper) RoundTrip(r *http.Request) (*http.Response, error) {
 	ctx, timer := WithTimer(r.Context(), t.Timeout)
 	caller := cmp.Or(observerOf(r.Context()), observerOf(ctx))
 	r = r.WithContext(ctx)
+
 	isUpload := r.Body != nil && r.Body != http.NoBody
 	if isUpload {
 		stored, _ := caller.uploads.LoadOrStore(r.URL.String(), new(atomic.Int64))
 		furthest, _ := stored.(*atomic.Int64)
 		r.Body = &requestBody{ReadCloser: r.Body, ctx: ctx, timer: timer, furthest: furthest}
 	}
+
 	response, err := t.Base.RoundTrip(r)
 	if err != nil {
 		timer.Cancel()
 		return nil, timer.explain(err)
 	}
 	timer.Pause()
+
 	isWanted := response.StatusCode < http.StatusMultipleChoices
 	if isUpload && isWanted {
 		caller.uploads.Delete(r.URL.String())
 		Report(ctx)
 	}
+
 	response.Body = &responseBody{ReadCloser: response.Body, ctx: ctx, timer: timer, isWanted: isWanted}
 	return response, nil
 }

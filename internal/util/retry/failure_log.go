@@ -39,10 +39,12 @@ func (f *FailureLog) Record(err error, args ...any) {
 		f.Reset()
 		return
 	}
+
 	isNew := f.since.IsZero() || (err.Error() != f.lastError && time.Since(f.loggedAt) >= lineInterval)
 	if f.since.IsZero() {
 		f.since = time.Now()
 	}
+
 	switch lasted := time.Since(f.since); {
 	case !f.hasWarned && lasted >= warnAfter:
 		f.hasWarned = true
@@ -52,6 +54,7 @@ func (f *FailureLog) Record(err error, args ...any) {
 	default:
 		return
 	}
+
 	f.lastError, f.loggedAt = err.Error(), time.Now()
 }
 

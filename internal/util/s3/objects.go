@@ -80,16 +80,19 @@ func (b *Bucket) tryCreate(ctx context.Context, key string, content []byte) (exi
 		defer cancel()
 		_ = b.Remove(ctx, own) // otherwise it expires
 	}()
+
 	if err := b.put(ctx, own, nil, minio.PutObjectOptions{}); err != nil {
 		if minio.ToErrorResponse(err).StatusCode == http.StatusConflict {
 			return false, nil // a store on a file system has just removed the directory, with another caller's claim
 		}
 		return false, err
 	}
+
 	isAlone, err := b.isOnlyClaim(ctx, claims, own)
 	if err != nil {
 		return false, err
 	}
+
 	// After the listing, because a caller whose claim is gone may have written the object.
 	if _, err = b.StatObject(ctx, b.Name, key, minio.StatObjectOptions{}); !IsMissing(err) {
 		return err == nil, err
@@ -97,11 +100,13 @@ func (b *Bucket) tryCreate(ctx context.Context, key string, content []byte) (exi
 	if !isAlone {
 		return false, nil
 	}
+
 	err = b.putIfMissing(ctx, key, content)
 	status := minio.ToErrorResponse(err).StatusCode
 	if status == http.StatusPreconditionFailed || status == http.StatusConflict {
 		return false, nil // the next attempt finds the other write, if that succeeded
 	}
+
 	mayStillWrite = err != nil && status/100 != 4
 	return err == nil, err
 }

@@ -50,6 +50,7 @@ func Open(cfg Config) (*Bucket, error) {
 	if err != nil || at.Scheme != "s3" || at.Host == "" {
 		return nil, fmt.Errorf("%q: want s3://bucket/prefix", cfg.Address)
 	}
+
 	if cfg.Endpoint == "" {
 		cfg.Endpoint = amazon
 	}
@@ -57,6 +58,7 @@ func Open(cfg Config) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var secrets *credentials.Credentials
 	switch {
 	case cfg.IAMRole:
@@ -66,6 +68,7 @@ func Open(cfg Config) (*Bucket, error) {
 	default:
 		secrets = credentials.NewEnvAWS()
 	}
+
 	if !cfg.IAMRole { // which answers on the machine itself alone
 		value, err := secrets.GetWithContext(nil)
 		if err != nil {
@@ -76,6 +79,7 @@ func Open(cfg Config) (*Bucket, error) {
 				"want a credentials file such as ~/.aws/credentials, or AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY")
 		}
 	}
+
 	isSecure := endpoint.Scheme == "https"
 	transport, err := newTransport(isSecure, cfg.Dial)
 	if err != nil {
@@ -85,6 +89,7 @@ func Open(cfg Config) (*Bucket, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	prefix := strings.Trim(at.Path, "/")
 	if prefix != "" {
 		prefix += "/"

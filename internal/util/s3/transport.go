@@ -28,6 +28,7 @@ func newTransport(isSecure bool, dial DialFunc) (http.RoundTripper, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if dial == nil {
 		dial = base.DialContext
 	}
@@ -38,5 +39,6 @@ func newTransport(isSecure bool, dial DialFunc) (http.RoundTripper, error) {
 		}
 		return conn, err
 	}
+
 	return progress.RoundTripper{Base: base, Timeout: stallTimeout}, nil
 }

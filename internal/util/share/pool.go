@@ -58,21 +58,25 @@ func (p *Pool) Acquire(ctx context.Context, user string) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
+
 	p.mu.Lock()
 	a := p.accountLocked(user)
 	if p.takeLocked(a) == nil {
 		p.mu.Unlock()
 		return nil
 	}
+
 	granted := make(chan struct{})
 	waiter := a.waiters.PushBack(granted)
 	p.updateLocked(a)
 	p.mu.Unlock()
+
 	select {
 	case <-granted:
 		return nil
 	case <-ctx.Done():
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	select {

@@ -50,10 +50,12 @@ func (k Key) NewRequestFor(ctx context.Context, url, contentType string, body, i
 	if err != nil {
 		return nil, err
 	}
+
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
+
 	request.Header.Set("Content-Type", contentType)
 	request.Header.Set("User-Agent", "parley")
 	request.Header.Set(webhooks.HeaderWebhookID, id)

@@ -23,20 +23,24 @@ func ProgressiveJPEG(side, components, scans int) []byte {
 	segment := func(marker byte, content ...byte) {
 		out = append(binary.BigEndian.AppendUint16(append(out, 0xff, marker), uint16(len(content)+2)), content...)
 	}
+
 	segment(0xee, []byte("Adobe\x00\x64\x00\x00\x00\x00\x00")...)
 	segment(0xfe, bytes.Repeat([]byte{0xff, 0xda, 0xff, 0xd9}, 100)...) // a comment, in which markers mean nothing
 	segment(0xdb, append([]byte{0}, bytes.Repeat([]byte{1}, 64)...)...)
+
 	frame := []byte{8, byte(side >> 8), byte(side), byte(side >> 8), byte(side), byte(components)}
 	for c := range byte(components) {
 		frame = append(frame, c, 0x11, 0)
 	}
 	segment(0xc2, frame...)
 	segment(0xc4, slices.Concat([]byte{0x10, 1}, make([]byte, 15), []byte{0xe0})...) // one code: 16,384 empty blocks
+
 	for i := range scans {
 		segment(0xda, 1, byte(i%components), 0, 1, 63, 0)
 		out = append(out, make([]byte, 2*(side*side/64/16384+1))...)
 		out = append(out, 0xff, 0, 0xff) // a decoder skips these before the next marker
 	}
+
 	return append(out, 0xff, 0xd9)
 }
 
@@ -47,15 +51,18 @@ func BlackPNG(side int, depth, interlace byte, rawBytes int, firstChunks ...stri
 		out = append(binary.BigEndian.AppendUint32(out, uint32(len(content)-4)), content...)
 		out = binary.BigEndian.AppendUint32(out, crc32.ChecksumIEEE(content))
 	}
+
 	for _, c := range firstChunks {
 		chunk([]byte(c))
 	}
 	size := binary.BigEndian.AppendUint32(nil, uint32(side))
 	chunk(slices.Concat([]byte("IHDR"), size, size, []byte{depth, 6, 0, 0, interlace}))
+
 	pixels := bytes.NewBufferString("IDAT")
 	w := zlib.NewWriter(pixels)
 	_, _ = w.Write(make([]byte, rawBytes)) // into memory
 	_ = w.Close()
+
 	chunk(pixels.Bytes())
 	chunk([]byte("IEND"))
 	return out

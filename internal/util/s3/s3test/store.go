@@ -95,6 +95,7 @@ func (s *Store) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err := r.Context().Err(); err != nil {
 		return nil, err
 	}
+
 	var body []byte
 	if r.Body != nil {
 		defer r.Body.Close()
@@ -103,6 +104,7 @@ func (s *Store) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
+
 	w := httptest.NewRecorder()
 	s.serve(w, r, body)
 	response := w.Result()
@@ -129,10 +131,12 @@ func (s *Store) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 func (s *Store) serve(w http.ResponseWriter, r *http.Request, body []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	key := strings.TrimPrefix(r.URL.Path, "/"+bucket+"/")
 	o, exists := s.objects[key]
 	listsUploads := r.URL.Query().Has("uploads")
 	isConditional := r.Method == http.MethodPut && r.Header.Get("If-None-Match") != ""
+
 	switch {
 	case listsUploads && r.Method == http.MethodPost, r.URL.Query().Has("uploadId"):
 		s.serveMultipart(w, r, key, body)
