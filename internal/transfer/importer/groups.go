@@ -54,6 +54,7 @@ func (g Groups) addFrom(ctx context.Context, sh shard.Shard, user string) error 
 		if err != nil || len(page) == 0 {
 			return err
 		}
+
 		for _, conv := range page {
 			if !conv.IsGroup() {
 				continue
@@ -66,6 +67,7 @@ func (g Groups) addFrom(ctx context.Context, sh shard.Shard, user string) error 
 				g[key] = conv.String()
 			}
 		}
+
 		after = page[len(page)-1]
 	}
 }

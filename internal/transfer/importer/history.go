@@ -53,6 +53,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 	bootstrap, bootstrapErr := im.Region.UserShard(event.Administrator).Bootstrap(ctx)
 	hasGroups := bootstrap.GetInUse() >= state.VersionGroups &&
 		im.Region.Peers.CheckVersions(state.VersionGroups) == nil
+
 	t := Target{
 		Region:          im.RegionName,
 		Regions:         im.AllRegions(),
@@ -65,6 +66,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		PublicRooms:     make(map[string]string),
 		PageURL:         im.SignIn.PageURL(),
 	}
+
 	for _, room := range public.Rooms {
 		if room.GetSettings().IsArchived() { // its name is free
 			continue
@@ -74,6 +76,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 			t.DefaultRooms = append(t.DefaultRooms, shard.ToConv(room.GetConv()).String())
 		}
 	}
+
 	return t, cmp.Or(err, listErr, bootstrapErr)
 }
 
@@ -110,6 +113,7 @@ func (im *Importer) findConversation(ctx context.Context, conv string) (found Co
 			}
 		}
 	}
+
 	found.IsArchived = latest.IsArchived
 	found.Region, found.IsInUse = latest.Region, found.IsInUse || (found.Exists && latest.Region == "")
 	return found, nil
@@ -127,10 +131,12 @@ func (im *Importer) conversationHere(ctx context.Context, id string) (x replicaP
 	if err != nil {
 		return x, err
 	}
+
 	c, err := im.Region.ShardOf(conv).ConversationSnapshot(ctx, conv)
 	if err != nil || c == nil {
 		return x, err
 	}
+
 	x.Exists, x.IsInUse, x.LastKey = true, !state.CanImport(c), c.GetImported().GetKey()
 	x.IsDeleted, x.Stamp = c.GetSettings().IsDeleted() || c.GetSettings().IsHidden(), logpb.ToStamp(c.GetTs(), c.GetN())
 	x.FirstKey = c.GetImported().GetFirstKey()
@@ -140,6 +146,7 @@ func (im *Importer) conversationHere(ctx context.Context, id string) (x replicaP
 			x.Region = im.RegionName
 		}
 	}
+
 	return x, nil
 }
 
@@ -199,6 +206,7 @@ func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, e
 	if im.Files == nil {
 		return p.File, problem.Errorf(wire.CodeForbidden, "File storage is off.")
 	}
+
 	uploads, u, err := im.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
 	if err == nil && p.File.ID == "" {
 		u, err = uploads.Create(ctx, p.User, p.File)
@@ -206,6 +214,7 @@ func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, e
 	if err == nil {
 		err = uploads.Append(ctx, p.User, u.File.ID, p.Offset, p.Data)
 	}
+
 	isLast := p.Offset+int64(len(p.Data)) == p.File.Size
 	if isLast && (err == nil || errors.Is(err, files.ErrNotFound)) { // an earlier attempt may have finished it
 		u, err = uploads.Finish(ctx, p.User, u.File.ID)

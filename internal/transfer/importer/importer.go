@@ -55,24 +55,28 @@ func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool)
 	if err := errors.Join(im.checkSupported(r.Context()), controller.EnableFullDuplex()); err != nil {
 		return err
 	}
+
 	w.Header().Set("Content-Type", "application/x-ndjson")
 	encoder, lines := json.NewEncoder(w), bufio.NewScanner(r.Body)
 	send := func(answer stepAnswer) {
 		_ = errors.Join(encoder.Encode(answer), controller.Flush()) // the client may have disconnected
 	}
 	lines.Buffer(nil, maxStepBytes)
+
 	send(stepAnswer{})
 	for controller.SetReadDeadline(time.Now().Add(maxStepPause)) == nil && lines.Scan() {
 		var line stepLine
 		if json.Unmarshal(lines.Bytes(), &line) != nil {
 			break
 		}
+
 		if line.Step == endStep {
 			var last stepAnswer
 			_ = json.Unmarshal(line.Request, &last.Error) // otherwise there is none
 			send(last)
 			return nil
 		}
+
 		response, err := im.takeStep(r.Context(), line, isDryRun)
 		if err != nil {
 			p := problem.Of(err)
@@ -81,6 +85,7 @@ func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool)
 			send(stepAnswer{Response: response})
 		}
 	}
+
 	send(stepAnswer{Error: "the import was interrupted"})
 	return nil
 }

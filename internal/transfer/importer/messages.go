@@ -35,12 +35,14 @@ func (im *Importer) findMessage(ctx context.Context, m messageQuery) (found Mess
 	if err != nil {
 		return found, err
 	}
+
 	q := state.Query{Before: event.Place{Stamp: event.Stamp{TS: m.TS + 1}}, Limit: pageEvents, Bytes: pageBytes}
 	for {
 		page, err := im.Region.ShardOf(conv).Page(ctx, conv, q)
 		if err != nil {
 			return found, err
 		}
+
 		for _, e := range page.Events {
 			if e.Imported && e.Key == m.Key {
 				found.Message = e.ID().String()
@@ -50,6 +52,7 @@ func (im *Importer) findMessage(ctx context.Context, m messageQuery) (found Mess
 				return found, nil
 			}
 		}
+
 		if !page.More || len(page.Events) == 0 || page.Events[0].Stamp.TS < m.TS {
 			return found, nil
 		}

@@ -32,18 +32,22 @@ func Begin(
 	ctx, cancel := context.WithCancel(ctx)
 	body, steps := io.Pipe()
 	context.AfterFunc(ctx, func() { steps.CloseWithError(ctx.Err()) })
+
 	timeout := time.AfterFunc(stepTimeout, cancel)
 	defer timeout.Stop()
+
 	answers, err := open(ctx, body)
 	if err != nil {
 		cancel()
 		return nil, err
 	}
+
 	s := &Session{steps: steps, answers: json.NewDecoder(answers)}
 	s.stop = func() {
 		cancel()
 		_ = answers.Close() // it has been read
 	}
+
 	if err := s.answers.Decode(&stepAnswer{}); err != nil {
 		s.stop()
 		return nil, err
@@ -71,12 +75,14 @@ func (s *Session) exchange(step, region string, req any) (json.RawMessage, error
 	if err != nil {
 		return nil, err
 	}
+
 	timeout := time.AfterFunc(2*stepTimeout, s.stop)
 	defer timeout.Stop()
 	var answer stepAnswer
 	if err = json.NewEncoder(s.steps).Encode(stepLine{step, region, request}); err == nil {
 		err = s.answers.Decode(&answer)
 	}
+
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("lost the connection to the node: %w", err)
@@ -95,12 +101,14 @@ func take[Request, Response any](
 ) (resp Response, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
+
 	for delays := retry.New(100*time.Millisecond, 5*time.Second); ; {
 		response, err := s.exchange(step.Name, region, req)
 		if err == nil {
 			err = json.Unmarshal(response, &resp)
 			return resp, err
 		}
+
 		if problem.CodeOf(err) != wire.CodeUnavailable {
 			return resp, err
 		}

@@ -37,6 +37,7 @@ func forEachUser[Request, Response any](
 		if len(users) > usersPerStep {
 			return nil, fmt.Errorf("users: want at most %d in a step", usersPerStep)
 		}
+
 		var group errgroup.Group
 		responses := make([]Response, len(users))
 		for i, user := range users {
@@ -108,6 +109,7 @@ func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUs
 	if l, err := logins.Get(ctx, found.Imported.Name); err == nil {
 		found.HasLink = l.HasClaimLink()
 	}
+
 	if u.Email != "" {
 		owners, err := logins.FindByEmail(ctx, u.Email)
 		if err != nil {
@@ -117,10 +119,12 @@ func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUs
 			found.ByEmail.Name = owners[0].User
 		}
 	}
+
 	err = logins.CheckName(ctx, u.Name)
 	if errors.Is(err, accounts.ErrNameTaken) || errors.Is(err, accounts.ErrBadName) {
 		found.ByName.Name, err = im.Region.Bindings.ResolveUser(ctx, u.Name)
 	}
+
 	for _, known := range []*KnownUser{&found.Imported, &found.ByEmail, &found.ByName} {
 		if known.Name != "" && err == nil {
 			known.Home, err = im.Region.Homes.Home(ctx, known.Name)
@@ -138,6 +142,7 @@ func (im *Importer) addImportedUser(ctx context.Context, u User) (home string, _
 	if state.IsBot(u.Name) && !u.Exists {
 		return "", im.nameImportedBot(ctx, u)
 	}
+
 	logins := im.Region.Logins
 	found, err := logins.FindImported(ctx, u.Source)
 	switch earlier := found.User; {
@@ -156,6 +161,7 @@ func (im *Importer) addImportedUser(ctx context.Context, u User) (home string, _
 	case !found.IsComplete:
 		err = im.completeImportedUser(ctx, u)
 	}
+
 	if err == nil {
 		home, err = im.Region.Homes.Home(ctx, u.Name)
 	}
@@ -165,6 +171,7 @@ func (im *Importer) addImportedUser(ctx context.Context, u User) (home string, _
 	if err != nil {
 		return "", fmt.Errorf("user %s: %w", u.Name, shard.RetryIfReserved(err))
 	}
+
 	return home, nil
 }
 
@@ -178,6 +185,7 @@ func (im *Importer) completeImportedUser(ctx context.Context, u User) (err error
 	if err != nil {
 		return err
 	}
+
 	profile := &logpb.Profile{User: u.Name, Name: u.DisplayName, Words: accounts.ProfileWords(u.DisplayName, u.Name)}
 	if err = im.Region.Directory.SetProfile(ctx, profile); err == nil && u.IsDeactivated {
 		err = im.Deactivate(ctx, u.Name)
@@ -185,6 +193,7 @@ func (im *Importer) completeImportedUser(ctx context.Context, u User) (err error
 	if err != nil {
 		return err
 	}
+
 	return im.Region.Logins.EndImport(ctx, u.Name)
 }
 

@@ -45,11 +45,13 @@ func openArchive(name string) (*archive, error) {
 	if info.IsDir() {
 		return openFolder(name)
 	}
+
 	z, err := zip.OpenReader(name)
 	if err != nil && !errors.Is(err, zip.ErrInsecurePath) { // nothing is extracted
 		return nil, fmt.Errorf("%s: %w: want the complete ZIP file from Slack, or the folder that it unpacks to",
 			name, err)
 	}
+
 	a := &archive{entries: make(map[string]entry), close: z.Close}
 	for _, f := range z.File {
 		if f.Mode().IsRegular() {
@@ -64,12 +66,14 @@ func openFolder(root string) (*archive, error) {
 	if info, err := os.Stat(root); err != nil || !info.IsDir() {
 		return nil, cmp.Or(err, fmt.Errorf("%s: want a folder", root))
 	}
+
 	a := &archive{entries: make(map[string]entry), close: func() error { return nil }}
 	root += string(filepath.Separator) // it may be a symbolic link. os.DirFS would refuse names that aren't UTF-8
 	return a, filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
 		if err != nil || !d.Type().IsRegular() {
 			return err
 		}
+
 		info, err := d.Info()
 		if err != nil {
 			return err
@@ -109,6 +113,7 @@ func eachIn[T any](e entry, f func(*T) error) (err error) {
 		return fmt.Errorf("%s: %w", e.path, err)
 	}
 	defer func() { _ = file.Close() }() // it was only read
+
 	limited := &io.LimitedReader{R: textfile.NewReader(file), N: maxValueBytes}
 	decoder := json.NewDecoder(limited)
 	if first, err := decoder.Token(); errors.Is(err, io.EOF) || (err == nil && first == nil) {
@@ -116,6 +121,7 @@ func eachIn[T any](e entry, f func(*T) error) (err error) {
 	} else if err != nil || first != json.Delim('[') {
 		return fmt.Errorf("%s: want a list in JSON", e.path)
 	}
+
 	for ; decoder.More(); limited.N = maxValueBytes {
 		var element T
 		if err := decoder.Decode(&element); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
@@ -125,6 +131,7 @@ func eachIn[T any](e entry, f func(*T) error) (err error) {
 			return err
 		}
 	}
+
 	if _, err := decoder.Token(); err != nil {
 		return fmt.Errorf("%s is incomplete: %w", e.path, err)
 	}

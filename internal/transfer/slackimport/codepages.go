@@ -43,12 +43,14 @@ func takeMisspelledFolders(all []*conversation, days map[string][]entry) error {
 		c.days = days[folder]
 		delete(days, folder)
 	}
+
 	lacking = slices.DeleteFunc(lacking, func(c *conversation) bool { return len(c.days) > 0 })
 	for _, folder := range slices.Sorted(maps.Keys(days)) {
 		name := path.Base(folder)
 		if commentFolder.MatchString(name) || (len(lacking) == 0 && utf8.ValidString(name)) {
 			continue
 		}
+
 		example := ""
 		if len(lacking) > 0 {
 			example = fmt.Sprintf(", such as %s for %q", lacking[0].ID, lacking[0].Name)
@@ -56,6 +58,7 @@ func takeMisspelledFolders(all []*conversation, days map[string][]entry) error {
 		return fmt.Errorf("the folder %q matches no conversation, probably because repacking changed the encoding of "+
 			"its name: use Slack's original ZIP file, or rename the folder to its conversation's ID%s", folder, example)
 	}
+
 	return nil
 }
 
@@ -74,6 +77,7 @@ func bestSpelling(lacking []*conversation, days map[string][]entry) map[string]*
 					found[folder] = c
 				}
 			}
+
 			if len(found) > len(best) {
 				best, isAmbiguous = found, false
 			} else if len(found) == len(best) && !maps.Equal(found, best) {
@@ -81,6 +85,7 @@ func bestSpelling(lacking []*conversation, days map[string][]entry) map[string]*
 			}
 		}
 	}
+
 	if isAmbiguous {
 		return nil
 	}

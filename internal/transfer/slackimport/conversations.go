@@ -86,6 +86,7 @@ func readConversations(a *archive, report *Report) (all []*conversation, _ error
 			days[path.Dir(e.path)] = append(days[path.Dir(e.path)], e)
 		}
 	}
+
 	for _, listing := range listings {
 		var listed []*conversation
 		for _, e := range entriesNamed(entries, listing.file) {
@@ -94,6 +95,7 @@ func readConversations(a *archive, report *Report) (all []*conversation, _ error
 					report.skip(invalidEntry, e.path)
 					return nil
 				}
+
 				if byID[x.ID] == nil {
 					byID[x.ID] = newConversation(x, listing.kind)
 					listed = append(listed, byID[x.ID])
@@ -108,12 +110,14 @@ func readConversations(a *archive, report *Report) (all []*conversation, _ error
 		}
 		all = append(listed, all...)
 	}
+
 	if len(all) == 0 {
 		return nil, errors.New("the export lists no conversations: want channels.json in it, as in Slack's JSON format")
 	}
 	if err := takeMisspelledFolders(all, days); err != nil {
 		return nil, err
 	}
+
 	for _, folder := range slices.Sorted(maps.Keys(days)) {
 		report.skip(unlistedFolder, folder)
 	}
@@ -159,6 +163,7 @@ func (c *conversation) scan(ctx context.Context, now timestamp, onMessage func(*
 			if m.whySkipped(now) != "" {
 				return ctx.Err()
 			}
+
 			c.floors[len(c.floors)-1] = min(c.floors[len(c.floors)-1], m.TS)
 			c.first = min(c.first, m.TS)
 			if m.isReply() {
@@ -171,6 +176,7 @@ func (c *conversation) scan(ctx context.Context, now timestamp, onMessage func(*
 			return err
 		}
 	}
+
 	for i := len(c.floors) - 2; i >= 0; i-- {
 		c.floors[i] = min(c.floors[i], c.floors[i+1])
 	}
@@ -192,6 +198,7 @@ func (c *conversation) eachMessage(f func(*slackMessage) error) error {
 		waiting = slices.Delete(waiting, 0, n)
 		return nil
 	}
+
 	read, floor := 0, timestamp(0)
 	for _, day := range c.days {
 		err := eachIn(day, func(m *slackMessage) error {
@@ -206,5 +213,6 @@ func (c *conversation) eachMessage(f func(*slackMessage) error) error {
 			return err
 		}
 	}
+
 	return passOn(math.MaxInt64)
 }

@@ -63,6 +63,7 @@ func (r *run) findDestination(
 		if c.kind == directMessages && !d.isSeparate {
 			d.id = event.Direct(members[0].user, members[len(members)-1].user)
 		}
+
 		isOpen := true
 		if c.kind == groupMessages && !d.isSeparate {
 			var err error
@@ -70,6 +71,7 @@ func (r *run) findDestination(
 				return nil, err
 			}
 		}
+
 		found, err := r.api.FindConversation(ctx, d.id)
 		if err != nil || found.IsDeleted {
 			return nil, err
@@ -79,15 +81,18 @@ func (r *run) findDestination(
 			d.first, d.after = cmp.Or(d.first, found.FirstKey), max(d.after, found.LastKey)
 			c.rooms[d.id] = found.Region
 		}
+
 		if !isOpen {
 			continue
 		}
+
 		d.isPublic = d.isPublic && (found.IsPublic || !found.Exists) // what is private here or in Slack stays so
 		isAvailable := !found.IsInUse && (isOurs || found.LastKey == "")
 		if isAvailable && found.IsPublic == (d.isPublic && found.Exists) {
 			d.exists, d.ownFirst, d.region = found.Exists, found.FirstKey, cmp.Or(found.Region, members[0].home)
 			return d, nil
 		}
+
 		if isOurs && found.IsArchived && !c.IsArchived {
 			r.report.warnf("%s is archived, perhaps because somebody used it before its import had ended: "+
 				"to open it, run parley admin unarchive --room %s", r.labelOf(c), d.id)

@@ -75,11 +75,13 @@ func (d *downloader) try(ctx context.Context, address string, limit int64) (io.R
 	if d.token != "" {
 		request.Header.Set("Authorization", "Bearer "+d.token)
 	}
+
 	response, err := d.client.Do(request)
 	if err != nil {
 		return nil, 0, err
 	}
 	defer func() { _ = response.Body.Close() }() // it was only read
+
 	switch status := response.StatusCode; {
 	case status == http.StatusOK:
 		return spool(io.LimitReader(response.Body, limit+1))

@@ -99,15 +99,18 @@ func (s *fileSources) upload(
 	if _, isStored := s.stored[f.ID]; s.isDryRun && !isStored {
 		return file, nil
 	}
+
 	content, size, err := s.open(ctx, f)
 	if err != nil {
 		return file, err
 	}
 	defer func() { _ = content.Close() }() // it was only read
+
 	file.Size = size
 	if s.isDryRun {
 		return file, nil
 	}
+
 	file, err = api.Upload(ctx, region, user, file, content)
 	if problem.CodeOf(err) == wire.CodeForbidden {
 		return file, reason("files that this server refuses: " + strings.TrimPrefix(err.Error(), "file refused: "))
@@ -125,6 +128,7 @@ func (s *fileSources) open(ctx context.Context, f slackFile) (content io.ReadClo
 			return content, e.size, err
 		}
 	}
+
 	if content, size, err = s.download(ctx, f); errors.Is(err, signInPage) && s.granted != nil {
 		earlier, _, earlierErr := s.download(ctx, *s.granted)
 		if errors.Is(earlierErr, signInPage) { // the remaining messages would lose their files for good
@@ -152,6 +156,7 @@ func (s *fileSources) check(f slackFile, content io.ReadCloser, size int64) (io.
 	buffered := bufio.NewReader(content)
 	head, _ := buffered.Peek(512) // a later read reports a failure
 	isPage := strings.HasPrefix(http.DetectContentType(head), "text/html")
+
 	var why reason
 	switch {
 	case size == 0:
@@ -166,6 +171,7 @@ func (s *fileSources) check(f slackFile, content io.ReadCloser, size int64) (io.
 			io.Closer
 		}{buffered, content}, nil
 	}
+
 	_ = content.Close() // it was only read
 	return nil, why
 }

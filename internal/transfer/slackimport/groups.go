@@ -21,17 +21,20 @@ func (r *run) groupOrRoom(
 	if err != nil || found.Exists || found.IsDeleted {
 		return room, true, err
 	}
+
 	next, err := r.api.FindConversation(ctx, seriesRoom(c.keyPrefix(), 1))
 	if err != nil {
 		return room, false, err
 	}
 	isOpen = !next.Exists && !next.IsDeleted
+
 	users := make([]event.Member, len(members))
 	for i, p := range members {
 		users[i].User = p.user
 	}
 	group, sizeErr := event.GroupOf(users)
 	fits := sizeErr == nil && r.canWriteGroup(c, members)
+
 	earlier, err := r.earlierGroup(ctx, c, members, group)
 	switch {
 	case !earlier.IsZero():
@@ -53,6 +56,7 @@ func (r *run) earlierGroup(
 			return group, err
 		}
 	}
+
 	for _, p := range slices.AppendSeq(slices.Clone(members), maps.Keys(c.authors)) {
 		groups, err := r.groupsOf(ctx, p)
 		if err != nil {
@@ -64,6 +68,7 @@ func (r *run) earlierGroup(
 			}
 		}
 	}
+
 	return event.Conv{}, nil
 }
 

@@ -57,6 +57,7 @@ func (r *run) importSeries(
 			}
 			return nil, err
 		}
+
 		r.setDone(c, done)
 		err = r.newWriter(c, d, members).writeAll(ctx)
 		switch problem.CodeOf(err) {
@@ -118,17 +119,21 @@ func (w *writer) writeAll(ctx context.Context) error {
 			w.report.Conversations = append(w.report.Conversations, w.line)
 		}
 	}()
+
 	err := w.c.eachMessage(func(m *slackMessage) error {
 		if !w.covers(m) {
 			return ctx.Err()
 		}
+
 		w.setDone(w.c, w.c.done+1)
 		if w.done%runLength == 0 {
 			w.progress(w.line.Name)
 		}
+
 		if err := w.add(ctx, m); err != nil {
 			return err
 		}
+
 		if w.events < batchEvents && w.bytes < batchBytes && (w.events == 0 || time.Since(w.batchBegan) < maxBatchAge) {
 			return ctx.Err()
 		}
@@ -137,11 +142,13 @@ func (w *writer) writeAll(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	isChannel := w.c.kind == publicChannel || w.c.kind == privateChannel
 	if isNeeded := w.to.exists || w.hasFlushed || w.events > 0 || (isChannel && !w.to.isSeparate); !isNeeded {
 		w.line.Room = ""
 		return nil
 	}
+
 	w.batch.End = w.ending(w.c, w.to)
 	return w.flush(ctx)
 }
@@ -167,11 +174,13 @@ func (w *writer) flush(ctx context.Context) error {
 			w.batch.Created = first[0].GetMessage().GetTs()
 		}
 	}
+
 	if !w.DryRun {
 		if err := w.api.Write(ctx, w.to.region, w.batch); err != nil {
 			return err
 		}
 	}
+
 	w.line.Messages += w.pending.Messages
 	w.report.Imported.add(w.pending)
 	w.batch.Members, w.batch.FormerMembers, w.batch.Messages = nil, nil, nil
@@ -190,12 +199,14 @@ func (w *writer) add(ctx context.Context, m *slackMessage) error {
 		w.report.skip(why, w.placeOf(m))
 		return nil
 	}
+
 	w.last = m.TS
 	author := w.roster.authorOf(&m.envelope)
 	if author.isErased {
 		w.report.skip(erasedAuthor, w.placeOf(m))
 		return nil
 	}
+
 	content := exported(m, author)
 	if key := w.c.keyOf(m.TS); key <= w.to.after {
 		w.line.Before++
@@ -205,10 +216,12 @@ func (w *writer) add(ctx context.Context, m *slackMessage) error {
 		}
 		return nil
 	}
+
 	files, err := w.uploadFiles(ctx, m, author, &content)
 	if err != nil {
 		return err
 	}
+
 	texts, err := w.convert(ctx, m, content)
 	if err != nil {
 		return err
@@ -217,6 +230,7 @@ func (w *writer) add(ctx context.Context, m *slackMessage) error {
 		w.report.skip(noContent, w.placeOf(m))
 		return nil
 	}
+
 	w.addParts(m, author, texts, slices.Collect(slices.Chunk(files, event.MaxFiles)))
 	return nil
 }
@@ -243,6 +257,7 @@ func (w *writer) uploadFiles(
 		if _, isStored := w.files.stored[f.ID]; err == nil && w.DryRun && w.c.isDenied && !isStored {
 			err = signInPage
 		}
+
 		var why reason
 		switch {
 		case errors.As(err, &why) && why.isAvoidable() && !w.SkipsFiles && !w.DryRun:
@@ -256,6 +271,7 @@ func (w *writer) uploadFiles(
 			files = append(files, file)
 			w.pending.Files, w.pending.FileBytes = w.pending.Files+1, w.pending.FileBytes+file.Size
 		}
+
 		w.progress(w.line.Name)
 	}
 	return files, nil
@@ -288,6 +304,7 @@ func (w *writer) addParts(m *slackMessage, author *person, texts []slack.Message
 		if i < len(files) {
 			x.Files = logpb.FromFiles(files[i])
 		}
+
 		part := &logpb.ImportedMessage{Message: x, Edited: m.Edited != nil}
 		if isReply {
 			part.RootFrom, part.RootKey = first.author.user, w.c.keyOf(first.ts)
@@ -297,9 +314,11 @@ func (w *writer) addParts(m *slackMessage, author *person, texts []slack.Message
 		} else {
 			x.Key += fmt.Sprintf("+%d", i)
 		}
+
 		w.batch.Messages = append(w.batch.Messages, part)
 		w.events, w.bytes = w.events+1+len(part.GetReactions()), w.bytes+part.SizeVT()
 	}
+
 	w.pending.Messages++
 }
 

@@ -34,6 +34,7 @@ func (r *run) prepareLinks() {
 			"upgrade it, and set edge.advertise")
 		return
 	}
+
 	r.linkable, r.workspace.RoomURLs = make(map[string]*conversation), make(map[string]string)
 	for _, c := range r.conversations {
 		if r.whySkipped(c, r.membersOf(c)) != "" {
@@ -62,6 +63,7 @@ func (r *run) importConversations(ctx context.Context) (err error) {
 				defer stop()
 				resume[c] = next
 			}
+
 			awaited, isPaused := resume[c]()
 			if err != nil {
 				return fmt.Errorf("%s: %w", r.labelOf(c), err)
@@ -72,6 +74,7 @@ func (r *run) importConversations(ctx context.Context) (err error) {
 			}
 		}
 	}
+
 	return nil
 }
 
@@ -109,14 +112,17 @@ func (w *writer) relink(ctx context.Context, m *slackMessage, link string) (stri
 	if c != nil && parts[2] == "" && w.workspace.RoomURLs[c.ID] != "" {
 		return w.workspace.RoomURLs[c.ID], nil
 	}
+
 	micros, _ := strconv.ParseInt(parts[2], 10, 64)
 	ts := timestamp(micros)
 	if c == nil || ts < c.first || ts >= m.TS { // only an edit can link to a later message
 		return link, nil
 	}
+
 	if err := w.await(ctx, m, c, ts); err != nil || w.DryRun {
 		return link, err
 	}
+
 	for conv, region := range c.rooms {
 		found, err := w.api.FindMessage(ctx, region, conv, c.keyOf(ts), ts.millis())
 		if code := problem.CodeOf(err); err != nil && code != wire.CodeUnsupported && code != wire.CodeNotFound {
@@ -128,6 +134,7 @@ func (w *writer) relink(ctx context.Context, m *slackMessage, link string) (stri
 			return w.urlOf(conv) + "&message=" + found.Message, nil
 		}
 	}
+
 	return link, nil
 }
 

@@ -35,6 +35,7 @@ func (r *run) checkFiles(ctx context.Context) error {
 			denied = append(denied, r.labelOf(c))
 		}
 	}
+
 	if len(denied) > 0 && r.files.granted == nil && r.hasNoHistory() {
 		return errors.New("--token-file: Slack asks to sign in instead of sending files: " +
 			"want a valid token with the files:read scope, of an app or a user who is in the conversations")
@@ -42,6 +43,7 @@ func (r *run) checkFiles(ctx context.Context) error {
 	if len(lost.Skipped) == 0 || r.SkipsFiles {
 		return nil
 	}
+
 	var text strings.Builder
 	for _, s := range lost.Skipped {
 		fmt.Fprintf(&text, "%d %s (such as %q). ", s.Count, s.Reason, s.Examples[0])
@@ -49,6 +51,7 @@ func (r *run) checkFiles(ctx context.Context) error {
 	if len(denied) > 0 {
 		fmt.Fprintf(&text, "The token can't read the files in %q: add its app there. ", denied)
 	}
+
 	if r.DryRun {
 		r.report.warnf("the import will stop rather than skip %s%s", &text, skipHint)
 		return nil
@@ -69,11 +72,13 @@ func (r *run) checkFilesOf(ctx context.Context, c *conversation, lost *Report) e
 	if !c.hasFiles || r.whySkipped(c, members) != "" {
 		return nil
 	}
+
 	r.progress("checking the files of " + r.labelOf(c))
 	isPending, err := r.pendingIn(ctx, c, members)
 	if err != nil {
 		return err
 	}
+
 	check := fileCheck{fileSources: r.files, lost: lost}
 	for _, day := range c.days {
 		err := eachIn(day, func(m *envelope) error {
@@ -91,6 +96,7 @@ func (r *run) checkFilesOf(ctx context.Context, c *conversation, lost *Report) e
 			return err
 		}
 	}
+
 	c.isDenied = check.denied != "" && !check.isGranted
 	if c.isDenied {
 		for range check.downloads {
@@ -116,12 +122,14 @@ func (r *run) pendingIn(ctx context.Context, c *conversation, members []*person)
 			}
 			break
 		}
+
 		imported, c.wasBegun = append(imported, d), c.wasBegun || d.after != ""
 		if d.first <= c.keyOf(c.first) {
 			break
 		}
 		series = destination{isPublic: d.isPublic, before: d.first}
 	}
+
 	return func(ts timestamp) bool {
 		key := c.keyOf(ts)
 		return key >= floor &&
@@ -150,6 +158,7 @@ func (c *fileCheck) add(ctx context.Context, f slackFile) error {
 			return nil
 		}
 	}
+
 	if why == "" {
 		content, _, err := c.open(ctx, f)
 		switch {
@@ -163,6 +172,7 @@ func (c *fileCheck) add(ctx context.Context, f slackFile) error {
 			return nil
 		}
 	}
+
 	if why.isAvoidable() {
 		c.lost.skip(why, f.label())
 	}

@@ -28,6 +28,7 @@ func (r *run) mailLinks(ctx context.Context, people []*person) (rest []*person, 
 		}
 		return people, nil
 	}
+
 	outcomes, err := r.api.MailLinks(ctx, usernamesOf(people))
 	var failures []string
 	for i, outcome := range outcomes {
@@ -40,6 +41,7 @@ func (r *run) mailLinks(ctx context.Context, people []*person) (rest []*person, 
 			failures = append(failures, people[i].user+": "+outcome.Failure)
 		}
 	}
+
 	if len(failures) > 0 {
 		r.report.warnf("could not email %s, such as that of %s", count(len(failures), "claim link"), failures[0])
 	}

@@ -27,6 +27,7 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 	if name == "" {
 		return choices, nil
 	}
+
 	text, err := textfile.Read(name)
 	if err != nil {
 		return nil, fmt.Errorf("--users: %w", err)
@@ -35,6 +36,7 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}
+
 	for _, row := range rows {
 		cells := row.cells
 		if row.line < header.line && len(cells) > 1 && r.find(inColumnOrder(cells, header.cells)[0]) != nil {
@@ -43,10 +45,12 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 		if row.line <= header.line || slices.Equal(cells, header.cells) {
 			continue
 		}
+
 		cells = inColumnOrder(cells, header.cells)
 		if strings.Join(cells, "") == "" {
 			continue
 		}
+
 		c := choice{user: cells[1], home: strings.ToLower(cells[2]), line: fmt.Sprintf("%s:%d", name, row.line)}
 		p := r.find(cells[0])
 		switch _, isRepeated := choices[p]; {
@@ -61,8 +65,10 @@ func readMapping(name string, r *roster, regions []string) (map[*person]choice, 
 		case c.home != "" && !slices.Contains(regions, c.home):
 			return nil, fmt.Errorf("%s: home: %q: want one of %s", c.line, c.home, strings.Join(regions, ", "))
 		}
+
 		choices[p] = c
 	}
+
 	if len(choices) == 0 {
 		return nil, fmt.Errorf("--users: %s names nobody: want lines such as U024BE7LH,ada", name)
 	}
@@ -107,24 +113,28 @@ func readTable(text []byte) (header row, rows []row, err error) {
 	if first, rest, _ := bytes.Cut(text, []byte("\n")); bytes.HasPrefix(first, []byte("sep=")) {
 		text = append([]byte("\n"), rest...) // Excel's hint
 	}
+
 	for _, separator := range separators {
 		rows, err = readRows(text, separator)
 		if i := slices.IndexFunc(rows, row.isHeader); i >= 0 {
 			return rows[i], rows, err
 		}
 	}
+
 	separator := ','
 	if lines := textfile.Lines(string(text)); len(lines) > 0 {
 		if i := strings.IndexAny(lines[0].Text, separators); i >= 0 {
 			separator = rune(lines[0].Text[i])
 		}
 	}
+
 	rows, err = readRows(text, separator)
 	for len(rows) > 0 && !slices.ContainsFunc(rows, func(r row) bool { return r.cells[0] != "" }) {
 		for i := range rows {
 			rows[i].cells = rows[i].cells[1:]
 		}
 	}
+
 	if len(rows) > 0 && indexOfColumn(rows[0].cells, mappingColumns[0]) >= 0 { // its other columns are misnamed
 		header = rows[0]
 	}
@@ -135,6 +145,7 @@ func readTable(text []byte) (header row, rows []row, err error) {
 func readRows(text []byte, separator rune) (rows []row, _ error) {
 	r := csv.NewReader(bytes.NewReader(text))
 	r.Comma, r.Comment, r.FieldsPerRecord, r.TrimLeadingSpace = separator, '#', -1, separator != '\t'
+
 	for {
 		cells, err := r.Read()
 		if errors.Is(err, io.EOF) {
@@ -142,6 +153,7 @@ func readRows(text []byte, separator rune) (rows []row, _ error) {
 		} else if err != nil {
 			return rows, err
 		}
+
 		for i := range cells {
 			cells[i] = strings.TrimSpace(cells[i])
 		}

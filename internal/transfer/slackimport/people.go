@@ -66,10 +66,12 @@ func readRoster(a *archive, report *Report) (*roster, error) {
 			return nil, err
 		}
 	}
+
 	if len(r.all) == 0 {
 		return nil, errors.New("the export lists no users, so nobody could claim their messages: " +
 			"want users.json or org_users.json in it, as in Slack's original ZIP file")
 	}
+
 	for _, p := range r.all {
 		if p.email != "" && owners[p.email] > 1 {
 			report.skip(sharedEmail, p.handle)
@@ -85,6 +87,7 @@ func (r *roster) add(u *slackUser) *person {
 		r.byID[u.ID] = r.bot(cmp.Or(name, u.Name, u.ID))
 		return r.byID[u.ID]
 	}
+
 	p := &person{id: u.ID, handle: u.Name, displayName: name, standing: member}
 	if address, err := mail.ParseAddress(u.Profile.Email); err == nil && len(address.Address) <= 254 {
 		p.email = strings.ToLower(address.Address)
@@ -97,6 +100,7 @@ func (r *roster) add(u *slackUser) *person {
 	case u.IsRestricted:
 		p.standing = guest
 	}
+
 	r.all, r.byID[u.ID] = append(r.all, p), p
 	return p
 }

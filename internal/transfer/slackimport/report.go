@@ -145,6 +145,7 @@ func (r *Report) addPeople(people []*person, signIn string) {
 		}
 		r.People = append(r.People, line)
 	}
+
 	if newGuests > 0 {
 		r.warnf("guests are deactivated, because every user here can join all public rooms: " +
 			"to let one in, run parley admin reactivate")
@@ -165,11 +166,13 @@ func (r *Report) Print(out io.Writer) error {
 		}
 		fmt.Fprintln(table, strings.Join(texts, "\t"))
 	}
+
 	row("SLACK ID", "SLACK NAME", "USER", "HOME", "ACCOUNT")
 	for _, p := range r.People {
 		row(p.SlackID, cmp.Or(p.SlackName, "-"), p.User, p.Home, p.Account)
 	}
 	row()
+
 	row("CONVERSATION", "KIND", "MEMBERS", "MESSAGES", "IMPORTED BEFORE")
 	for _, c := range r.Conversations {
 		if c.Room != "" {
@@ -178,6 +181,7 @@ func (r *Report) Print(out io.Writer) error {
 		row(c.Name, c.Kind, c.Members, c.Messages, c.Before)
 	}
 	row()
+
 	if len(r.Skipped) > 0 {
 		row("SKIPPED", "WHAT")
 		for _, s := range r.Skipped {
@@ -185,6 +189,7 @@ func (r *Report) Print(out io.Writer) error {
 		}
 		row()
 	}
+
 	verb, n := "Imported", r.Imported
 	if r.IsDryRun {
 		verb = "Would import"

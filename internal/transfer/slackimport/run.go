@@ -71,12 +71,14 @@ func Run(ctx context.Context, operator *admin.Client, o Options) (_ *Report, err
 		return r.report, err
 	}
 	defer func() { err = errors.Join(err, a.close()) }()
+
 	request := admin.ImportRequest{Source: "slack", Archive: filepath.Base(o.Archive), DryRun: o.DryRun}
 	if r.api, err = operator.BeginImport(ctx, request); err != nil {
 		return r.report, err
 	}
 	defer func() { r.api.End(err) }()
 	r.api.OnWait = func(reason error) { r.progress("waiting: " + reason.Error()) }
+
 	if err := r.plan(ctx, a); err != nil {
 		return r.report, err
 	}
@@ -91,6 +93,7 @@ func (r *run) plan(ctx context.Context, a *archive) (err error) {
 	if err := r.completeOptions(); err != nil {
 		return err
 	}
+
 	if r.files, err = newFileSources(a, r.Options, r.target.MaxFileBytes); err != nil {
 		return err
 	}
@@ -100,19 +103,23 @@ func (r *run) plan(ctx context.Context, a *archive) (err error) {
 	if r.roster, err = readRoster(a, r.report); err != nil {
 		return err
 	}
+
 	if err := cmp.Or(r.scan(ctx), ctx.Err()); err != nil {
 		return err
 	}
+
 	r.progress("matching users")
 	if err := r.resolvePeople(ctx); err != nil {
 		return err
 	}
+
 	if err := r.checkFiles(ctx); err != nil {
 		return err
 	}
 	if err := r.checkMail(); err != nil {
 		return err
 	}
+
 	r.workspace = r.names()
 	r.prepareLinks()
 	r.report.addPeople(r.people(), r.SignIn)
@@ -125,6 +132,7 @@ func (r *run) completeOptions() error {
 	if !slices.Contains(t.Regions, r.Home) {
 		return fmt.Errorf("--home %q: want one of %s", r.Home, strings.Join(t.Regions, ", "))
 	}
+
 	switch {
 	case r.SignIn == "" && t.HasAccounts && t.HasSingleSignOn:
 		return errors.New("--sign-in: want link or sso, because this server has both")
@@ -167,6 +175,7 @@ func (r *run) scan(ctx context.Context) error {
 		delete(c.authors, nil)
 		r.all += c.messages
 	}
+
 	for _, c := range r.conversations { // after the messages, which may have their names
 		if c.kind == directMessages && len(c.authors) > 0 {
 			for _, id := range c.Members {
@@ -174,6 +183,7 @@ func (r *run) scan(ctx context.Context) error {
 			}
 		}
 	}
+
 	if expired > 0 {
 		r.report.warnf("retention keeps messages for %d days from their original time, so it deletes %d of these. "+
 			"To keep them, first run parley admin set-retention", r.target.RetentionDays, expired)

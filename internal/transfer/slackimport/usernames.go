@@ -31,14 +31,17 @@ func (r *run) resolvePeople(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	people := r.people()
 	if err := r.proposeUsernames(people, choices); err != nil {
 		return err
 	}
+
 	found, err := r.api.FindUsers(ctx, r.describe(people))
 	if err != nil {
 		return err
 	}
+
 	var errs []error
 	for i, p := range people {
 		errs = append(errs, r.resolve(p, choices[p], found[i]))
@@ -64,11 +67,13 @@ func (r *run) proposeUsernames(people []*person, choices map[*person]choice) err
 			p.user, isTaken[strings.ToLower(c.user)] = c.user, true
 		}
 	}
+
 	for _, areMembers := range []bool{true, false} {
 		for _, p := range people {
 			if p.user != "" || (p.standing == member) != areMembers {
 				continue
 			}
+
 			name, err := accounts.NormalizeName(usernameFrom(p.handle))
 			if byEmail, emailErr := accounts.NormalizeName(p.email); r.UsesEmailNames && emailErr == nil {
 				name, err = byEmail, nil
@@ -80,6 +85,7 @@ func (r *run) proposeUsernames(people []*person, choices map[*person]choice) err
 			p.user, isTaken[name] = name, true
 		}
 	}
+
 	return nil
 }
 
@@ -120,6 +126,7 @@ func (r *run) resolve(p *person, c choice, found importer.FoundUser) error {
 			"use --match-names. Otherwise add that line with a free username",
 			known.Name, cmp.Or(p.displayName, p.handle), p.id+","+known.Name)
 	}
+
 	p.user, p.home = known.Name, cmp.Or(known.Home, c.home, r.Home)
 	return nil
 }
@@ -168,6 +175,7 @@ func (r *run) addPeople(ctx context.Context) error {
 			}
 			return p.home != region
 		})
+
 		homes, err := r.api.AddUsers(ctx, region, r.describe(people))
 		if err != nil {
 			return err
@@ -195,10 +203,12 @@ func (r *run) issueLinks(ctx context.Context) error {
 				count(all-len(people), "claim link"))
 		}
 	}
+
 	people, err := r.mailLinks(ctx, people)
 	if err != nil {
 		return err
 	}
+
 	links, err := r.api.ClaimLinks(ctx, usernamesOf(people))
 	for i, link := range links {
 		if p := people[i]; link.URL != "" {
