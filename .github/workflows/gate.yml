@@ -16,8 +16,8 @@ jobs:
   gate:
     runs-on: ubuntu-latest
     timeout-minutes: 45
-    # As root on Debian, the gate installs what it needs. Tests keep their files in /dev/shm if it has 4 GiB free
-    # and allows programs, which Docker's own mount doesn't.
+    # As root on Debian, the gate installs the rest of what it needs. Tests keep their files in /dev/shm if it has
+    # 4 GiB free and allows programs, which Docker's own mount doesn't.
     container:
       image: golang:1.26-bookworm
       options: --init --tmpfs /dev/shm:rw,exec,size=6g
@@ -29,6 +29,9 @@ jobs:
           fetch-depth: 0 # make js compares with an old commit
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
+      - uses: actions/setup-node@v5 # Debian 12 has Node.js 18, and the tests need 20
+        with:
+          node-version: 20
       - uses: actions/cache@v4
         with:
           path: |

@@ -47,6 +47,9 @@ jobs:
           fetch-depth: 0 # the checks build the released commits
           persist-credentials: false
       - run: git config --global --add safe.directory '*'
+      - uses: actions/setup-node@v5 # Debian 12 has Node.js 18, and the tests need 20
+        with:
+          node-version: 20
       - uses: mamba-org/setup-micromamba@v2 # for Kubernetes, Terraform and Mailpit
         with:
           micromamba-binary-path: /usr/local/bin/micromamba

@@ -80,6 +80,8 @@ func (p Program) String() string {
 // InstallHint tells a developer how to install the program.
 func (p Program) InstallHint() string {
 	switch {
+	case p.Hint != "":
+		return p.Hint
 	case p.NPM != "":
 		return "npm --prefix " + p.NPM + " ci"
 	case p.Conda != "":

@@ -14,6 +14,10 @@ type Program struct {
 	Debian string // the Debian package
 	Conda  string // the conda-forge packages, separated by spaces
 	NPM    string // the directory of package-lock.json, relative to the repository
+	// DebianSince is the first release of Debian whose package is new enough, if that matters.
+	DebianSince int
+	// Hint replaces the usual advice on how to install the program.
+	Hint string
 
 	// Only names the make targets that need the program, separated by spaces. It is empty if make test needs it.
 	Only string
@@ -21,6 +25,12 @@ type Program struct {
 
 // kubernetes has the server and the client, whose versions must match.
 const kubernetes = "kubernetes-server=1.34 kubernetes-client=1.34"
+
+// Debian 12 has Node.js 18, and its npm depends on that.
+const (
+	firstDebianWithNode = 13
+	nodeHint            = "from https://nodejs.org; on Debian 13 or later: sudo apt-get install nodejs npm"
+)
 
 // Programs is the only list of what tests, the gate and the slow tests need.
 var Programs = []Program{
@@ -32,12 +42,14 @@ var Programs = []Program{
 	{Name: "jq", Debian: "jq"},
 	{Name: "nginx", Debian: "nginx-light"},
 	{
-		Name:    "node",
-		Probe:   []string{"-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"},
-		Version: "20 or later",
-		Debian:  "nodejs",
+		Name:        "node",
+		Probe:       []string{"-e", "process.exit(parseInt(process.versions.node) >= 20 ? 0 : 1)"},
+		Version:     "20 or later",
+		Debian:      "nodejs",
+		DebianSince: firstDebianWithNode,
+		Hint:        nodeHint,
 	},
-	{Name: "npm", Debian: "npm"},
+	{Name: "npm", Debian: "npm", DebianSince: firstDebianWithNode, Hint: nodeHint},
 	{Name: "openssl", Debian: "openssl"},
 	{Name: "pebble", Debian: "pebble"}, // the ACME server
 	{Name: "pgbouncer", Debian: "pgbouncer"},

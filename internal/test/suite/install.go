@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/parley-chat/parley/internal/test/programtest"
@@ -60,11 +61,26 @@ func isInPath(program string) bool {
 	return err == nil
 }
 
+// debianPackages returns the packages of those programs that are new enough in a version of Debian, such as 12.11.
+// Testing and Ubuntu have a name instead of a number, and count as new.
+func debianPackages(programs []programtest.Program, version string) []string {
+	major, _, _ := strings.Cut(version, ".")
+	release, err := strconv.Atoi(major)
+	return packagesOf(programs, func(p programtest.Program) string {
+		if version == "" || (err == nil && release < p.DebianSince) {
+			return ""
+		}
+		return p.Debian
+	})
+}
+
 func installDebian(programs []programtest.Program) error {
-	packages := packagesOf(programs, func(p programtest.Program) string { return p.Debian })
-	if len(packages) == 0 || os.Geteuid() != 0 || !exists("/etc/debian_version") {
+	version, _ := os.ReadFile("/etc/debian_version") // other systems have none
+	packages := debianPackages(programs, string(version))
+	if len(packages) == 0 || os.Geteuid() != 0 {
 		return nil
 	}
+
 	fmt.Fprintln(os.Stderr, "installing", strings.Join(packages, " "))
 	if err := command("apt-get", "update", "-qq").Run(); err != nil {
 		return fmt.Errorf("apt-get update: %w", err)

@@ -162,10 +162,23 @@ func TestSkipsAreListedByProgramWithHowToInstallIt(t *testing.T) {
 Skipped without initdb (on Debian: sudo apt-get install postgresql):
   TestC
 
-Skipped without node 20 or later (on Debian: sudo apt-get install nodejs):
+Skipped without node 20 or later (from https://nodejs.org; on Debian 13 or later: sudo apt-get install nodejs npm):
   TestA
   TestB
 `, out.String())
+}
+
+func TestDebianPackageThatIsTooOldIsNotInstalled(t *testing.T) {
+	node, _ := programtest.Named("node")
+	jq, _ := programtest.Named("jq")
+	for version, want := range map[string][]string{
+		"":            nil,
+		"12.11\n":     {"jq"},
+		"13.0\n":      {"jq", "nodejs"},
+		"forky/sid\n": {"jq", "nodejs"},
+	} {
+		assert.Equal(t, want, debianPackages([]programtest.Program{node, jq}, version), version)
+	}
 }
 
 func TestOnlyMakeTestDoesWithoutItsPrograms(t *testing.T) {
