@@ -154,6 +154,11 @@ check-races: ## use the race detector for the packages that the gate tests witho
 	@$(SUITE) install test
 	GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' REQUIRE_PROGRAMS=1 .ci/in-memory .ci/test --race-others -timeout 90m
 
+# Without cgo, it needs no compiler for macOS.
+.PHONY: check-darwin
+check-darwin: ## vet the code and the tests for macOS
+	GOOS=darwin GOARCH=arm64 CGO_ENABLED=0 GOGC=400 go vet $(QUICK_BUILD) ./...
+
 .PHONY: check-round-trips
 check-round-trips: ## count the round trips of a first sign-in, a directory page and a search with 32 regions
 	$(SLOW) check-round-trips

@@ -22,6 +22,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // idleClients is the environment variable with the URL for a child process.
@@ -90,6 +91,7 @@ func benchmarkIdle(b *testing.B, start func(testing.TB, func(*Config)) *node) {
 // resident returns the resident memory of the process, in bytes.
 func resident(t testing.TB) int {
 	t.Helper()
+	programtest.Need(t, "Linux")
 	data, err := os.ReadFile("/proc/self/statm")
 	require.NoError(t, err)
 	pages, err := strconv.Atoi(strings.Fields(string(data))[1])

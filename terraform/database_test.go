@@ -10,6 +10,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"github.com/zclconf/go-cty/cty"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 func TestPostgreSQLIsOpenToTheNodesOfAllRegions(t *testing.T) {
@@ -51,6 +53,7 @@ func TestDatabaseNodesBackUpBesideTheVoters(t *testing.T) {
 }
 
 func TestDatabaseNodeLoadsNewCAsOnce(t *testing.T) {
+	programtest.Need(t, "Linux", "bash")
 	dir := t.TempDir()
 	write := func(name, text string) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
@@ -69,6 +70,7 @@ esac
 }
 
 func TestFailedFirstBootReachesCloudWatch(t *testing.T) {
+	programtest.Need(t, "Linux", "bash")
 	dir := t.TempDir()
 	script, err := os.ReadFile("modules/nodes/common.sh")
 	require.NoError(t, err)

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // withDatabases returns a checkout in which some regions have database nodes.
@@ -76,6 +78,7 @@ func TestRegionThatWasNeverLinkedIsRemovedWithoutAMove(t *testing.T) {
 // runOnDatabaseNode runs a script, with shell commands in place of some programs. It returns what the script prints.
 func runOnDatabaseNode(t *testing.T, script string, programs map[string]string) (string, error) {
 	t.Helper()
+	programtest.Need(t, "Linux", "bash")
 	dir := t.TempDir()
 	for name, command := range programs {
 		require.NoError(t, os.WriteFile(dir+"/"+name, []byte("#!/bin/sh\n"+command), 0o755))

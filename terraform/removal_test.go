@@ -22,7 +22,7 @@ esac
 `
 
 func TestDestroyGoesOnOnlyAfterRemoveRegion(t *testing.T) {
-	programtest.Need(t, "bash")
+	programtest.Need(t, "Linux", "bash")
 	input := planned(t, open(t, "modules/region", region(t, "us-east")), "terraform_data.users").GetAttr("input")
 	require.Equal(t, "ap-south eu-west", input.GetAttr("others").AsString())
 

@@ -14,12 +14,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 const (
@@ -40,6 +41,7 @@ type cluster struct {
 
 // startCluster returns a cluster with a namespace whose pods may have no privileges.
 func startCluster(t *testing.T) *cluster {
+	programtest.Need(t, "Linux")
 	dir := t.TempDir()
 	ports := freePorts(t, 3)
 	etcd, peers := "http://127.0.0.1:"+ports[0], "http://127.0.0.1:"+ports[1]
@@ -150,7 +152,7 @@ func run(t *testing.T, dir, name string, args ...string) {
 	require.NoError(t, err)
 	command := exec.Command(name, args...)
 	command.Stdout, command.Stderr = log, log
-	command.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	command.SysProcAttr = endWithTheTest()
 	require.NoError(t, command.Start())
 	t.Cleanup(func() {
 		_ = command.Process.Kill()

@@ -203,7 +203,7 @@ func (k *kubelet) start(p pod) *process {
 	require.NoError(k.t, err)
 	r.log, r.run = log, exec.Command(k.program, args...)
 	r.run.Env, r.run.Stdout, r.run.Stderr = environ, log, log
-	r.run.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	r.run.SysProcAttr = endWithTheTest()
 	check := exec.Command(k.program, "config", "check", args[len(args)-1])
 	check.Env = environ
 	out, err := check.CombinedOutput()

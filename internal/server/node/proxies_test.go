@@ -14,12 +14,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/internal/transport"
 )
 
 // Only a trusted load balancer can set the address of a client.
 func TestOnlyTrustedProxiesNameTheClient(t *testing.T) {
 	t.Parallel()
+	programtest.Need(t, "Linux")
 	l, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 const testSecret = "0123456789abcdef0123456789abcdef"
@@ -263,6 +264,7 @@ func TestBandwidthIsLimitedPerUser(t *testing.T) {
 }
 
 func TestStrangersUseNoBandwidth(t *testing.T) {
+	programtest.Need(t, "Linux")
 	s := start(t, func(c *Config) { c.Settings.Allow = []string{"127.0.0.2"} })
 	alice, bob := pair(t, connect(t, s, "alice", "udp"), connect(t, s, "bob", "udp"))
 	address := fmt.Sprint("127.0.0.2:", addrPortOf(bob.LocalAddr()).Port()) // in the range, and free

@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -114,6 +115,7 @@ func (l *load) onEvent(e *event.Event) {
 // processorTime returns the processor time of a process, as Linux counts it.
 func processorTime(b testing.TB, pid int) time.Duration {
 	b.Helper()
+	programtest.Need(b, "Linux")
 	data, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	require.NoError(b, err)
 	fields := strings.Fields(string(data[strings.LastIndexByte(string(data), ')'):]))

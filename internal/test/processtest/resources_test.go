@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/internal/test/programtest"
 )
 
 // limitMemory tells the nodes that start from now on that they have 1 GiB, of which a node gives 90% to the Go runtime.
@@ -15,6 +17,7 @@ func limitMemory(t *testing.T) { t.Setenv("GOMEMLIMIT", "921MiB") }
 // requireWithinMemory fails if a running node has ever had more than 1 GiB resident.
 func requireWithinMemory(t *testing.T, p *process) {
 	t.Helper()
+	programtest.Need(t, "Linux")
 	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.Process.Pid))
 	require.NoError(t, err)
 

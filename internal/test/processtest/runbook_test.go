@@ -33,7 +33,7 @@ type runbook struct {
 
 func openRunbook(t *testing.T) *runbook {
 	t.Helper()
-	programtest.Need(t, "bash", "openssl")
+	programtest.Need(t, "Linux", "bash", "openssl")
 	pages, err := filepath.Glob("../../../docs/*/*.md")
 	require.NoError(t, err)
 	var text strings.Builder

@@ -24,6 +24,7 @@ import (
 
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/internal/transport/certs"
 	"github.com/parley-chat/parley/internal/util/atomicfile"
 	"github.com/parley-chat/parley/internal/util/retry"
@@ -56,8 +57,17 @@ type stage struct {
 // disk is the size of a node's disk, as an option of mount.
 const disk = "size=600m"
 
+// mountSmallDisk mounts a disk in memory until the test ends.
+func mountSmallDisk(t testing.TB, dir string) {
+	t.Helper()
+	out, err := run(t, "mount", "-t", "tmpfs", "-o", disk, "tmpfs", dir).CombinedOutput()
+	require.NoError(t, err, "run it as root: %s", out)
+	t.Cleanup(func() { require.NoError(t, syscall.Unmount(dir, 0)) })
+}
+
 func startStage(t testing.TB, database string) *stage {
 	t.Helper()
+	programtest.Need(t, "Linux")
 	port, err := strconv.Atoi(freePort(t))
 	require.NoError(t, err)
 	s := &stage{owner: t, t: t, dir: t.TempDir(), port: port, database: database}
@@ -67,8 +77,7 @@ func startStage(t testing.TB, database string) *stage {
 		require.NoError(t, certs.MakeFor(s.dir, n.region, "", name))
 		at := filepath.Join(s.dir, "data-"+name)
 		require.NoError(t, os.Mkdir(at, 0o700))
-		require.NoError(t, syscall.Mount("tmpfs", at, "tmpfs", 0, disk), "run it as root")
-		t.Cleanup(func() { require.NoError(t, syscall.Unmount(at, 0)) })
+		mountSmallDisk(t, at)
 		s.nodes = append(s.nodes, n)
 	}
 	s.nodes[6].shards = 3

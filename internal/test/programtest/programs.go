@@ -1,6 +1,6 @@
 package programtest
 
-// Program is something that tests need besides Go. One of Debian, Conda and NPM says how to install it.
+// Program is something that tests need besides Go. One of Debian, Conda, NPM and Hint says how to get it.
 type Program struct {
 	// Name is looked up in PATH and in /usr/sbin, unless the program is a set of npm packages.
 	Name string
@@ -34,6 +34,8 @@ const (
 
 // Programs is the only list of what tests, the gate and the slow tests need.
 var Programs = []Program{
+	{Name: "Linux", Glob: "/proc/self/stat", Hint: "for /proc, GNU tools, or loopback addresses such as 127.0.0.2"},
+
 	{Name: "bash", Debian: "bash"},
 	{Name: "chromium", Debian: "chromium"},
 	{Name: "chromium-headless-shell", Debian: "chromium-headless-shell"},
