@@ -24,11 +24,13 @@ func Need(t testing.TB, names ...string) {
 		if p.Find() != "" {
 			continue
 		}
+
 		missing = append(missing, fmt.Sprintf("%s (%s)", p, p.InstallHint()))
 		if err := recordSkip(name, t.Name()); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	switch {
 	case len(missing) == 0:
 	case os.Getenv("REQUIRE_PROGRAMS") != "":
@@ -96,6 +98,7 @@ func (p Program) Find() string {
 	if p.NPM != "" {
 		return findModules(filepath.Join(repository(), p.NPM))
 	}
+
 	for _, name := range []string{p.Name, "/usr/sbin/" + p.Name} { // only root has /usr/sbin in PATH
 		file, err := exec.LookPath(name)
 		if err != nil {
@@ -106,6 +109,7 @@ func (p Program) Find() string {
 			return file
 		}
 	}
+
 	pattern := p.Glob
 	if pattern != "" && !filepath.IsAbs(pattern) {
 		pattern = filepath.Join(repository(), pattern)

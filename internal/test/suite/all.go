@@ -74,19 +74,23 @@ func (c checkAll) resume(targets []string) error {
 	if err != nil {
 		return err
 	}
+
 	for i, target := range targets {
 		if results[target].Passed {
 			continue
 		}
+
 		fmt.Fprintf(c.out, "[%d/%d] %s: ", i+1, len(targets), target)
 		if results[target], err = c.run(target); err != nil {
 			return err
 		}
 		fmt.Fprintln(c.out, results[target].verdict())
+
 		if err := c.save(results); err != nil {
 			return err
 		}
 	}
+
 	return c.printTable(targets, results)
 }
 

@@ -29,6 +29,7 @@ func install(target string) error {
 			fmt.Fprintln(os.Stderr, "installation failed:", err)
 		}
 	}
+
 	var missing []error
 	for _, p := range wanted {
 		if isRequired(p, target) && p.Find() == "" {
@@ -124,12 +125,14 @@ func printSkipped(w io.Writer, file string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+
 	skipped := map[string][]string{}
 	for line := range strings.Lines(string(text)) {
 		program, test, _ := strings.Cut(strings.TrimSpace(line), " ")
 		test, _, _ = strings.Cut(test, "/")
 		skipped[program] = append(skipped[program], test)
 	}
+
 	var report strings.Builder
 	for _, name := range slices.Sorted(maps.Keys(skipped)) {
 		p, _ := programtest.Named(name)

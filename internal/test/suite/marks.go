@@ -35,6 +35,7 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 		if err != nil || file == "." {
 			return err
 		}
+
 		name, dir := entry.Name(), path.Dir(file)
 		if entry.IsDir() && (name[0] == '.' || name == "testdata" || name == "node_modules") {
 			return fs.SkipDir
@@ -42,6 +43,7 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 		if !strings.HasSuffix(name, ".go") {
 			return nil
 		}
+
 		if packages[dir] == nil {
 			packages[dir] = &references{names: map[string][]string{}, marks: map[string][]string{}}
 		}
@@ -50,11 +52,13 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	found := slowTests{}
 	for dir, r := range packages {
 		if name := r.findUnreachedMark(); name != "" {
 			return nil, fmt.Errorf("%s: %s calls slowtest, but no test or benchmark uses it", dir, name)
 		}
+
 		for _, test := range r.tests {
 			for _, target := range r.targetsOf(test, map[string]bool{}) {
 				if found[target] == nil {
@@ -64,6 +68,7 @@ func findSlowTests(source fs.FS) (slowTests, error) {
 			}
 		}
 	}
+
 	return found, nil
 }
 
@@ -77,6 +82,7 @@ func (r *references) read(source fs.FS, file string) error {
 	if !isTestFile {
 		return fmt.Errorf("%s: want slowtest only in _test.go files", file)
 	}
+
 	syntax, err := parser.ParseFile(token.NewFileSet(), file, text, parser.SkipObjectResolution)
 	if err != nil {
 		return err
@@ -84,6 +90,7 @@ func (r *references) read(source fs.FS, file string) error {
 	if slices.ContainsFunc(syntax.Imports, renamesSlowtest) {
 		return fmt.Errorf("%s: want slowtest imported without an alias", file)
 	}
+
 	for name, declaration := range declarations(syntax) {
 		if f, ok := declaration.(*ast.FuncDecl); ok && f.Recv == nil {
 			switch {
@@ -94,6 +101,7 @@ func (r *references) read(source fs.FS, file string) error {
 				r.benchmarks = append(r.benchmarks, name)
 			}
 		}
+
 		for node := range ast.Preorder(declaration) {
 			if id, ok := node.(*ast.Ident); ok {
 				r.names[name] = append(r.names[name], id.Name)

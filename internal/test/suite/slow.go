@@ -20,15 +20,18 @@ func runSlowTests(selection string, flags []string) error {
 	if len(all[target]) == 0 {
 		return fmt.Errorf("no test has slowtest.Mark(t, %q)", target)
 	}
+
 	if err := install(target); err != nil {
 		return err
 	}
+
 	var failures []error
 	for _, dir := range slices.Sorted(maps.Keys(all[target])) {
 		pattern := "^(" + strings.Join(all[target][dir], "|") + ")$"
 		if subtests != "" {
 			pattern += "/" + subtests
 		}
+
 		args := []string{"test", "./" + dir, "-v", "-vet=off", "-count=1", "-timeout=15m", "-run", pattern}
 		cmd := command("go", append(args, flags...)...)
 		cmd.Env = append(os.Environ(), "SLOW_TESTS=1", "REQUIRE_PROGRAMS=1")

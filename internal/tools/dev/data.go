@@ -26,12 +26,15 @@ func (d *Deployment) prepareData(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+
 	_, err = os.Stat(filepath.Join(d.dir, d.cfg.Regions[0]))
 	d.hasOldData = err == nil
+
 	d.SecretFile = filepath.Join(d.dir, "secret")
 	if d.secret, err = ReadOrCreateSecret(d.SecretFile); err != nil {
 		return err
 	}
+
 	d.ServiceSecretFile = filepath.Join(d.dir, "service.secret")
 	d.ParticipantSecretFile = filepath.Join(d.dir, "participant.secret")
 	secrets := []string{d.ServiceSecretFile, d.ParticipantSecretFile}
@@ -44,9 +47,11 @@ func (d *Deployment) prepareData(ctx context.Context) (err error) {
 			return err
 		}
 	}
+
 	if d.cfg.Nodes, err = nodesPerRegion(d.dir, d.cfg.Nodes); err != nil {
 		return err
 	}
+
 	if d.cfg.Database != "" {
 		_, err = store.Migrate(ctx, d.cfg.Database, store.Regions{Names: d.cfg.Regions})
 	}
@@ -85,6 +90,7 @@ func nodesPerRegion(dir string, want int) (int, error) {
 	if !errors.Is(err, fs.ErrNotExist) {
 		return 0, err
 	}
+
 	if logs, err := filepath.Glob(filepath.Join(dir, "*", "shard-0")); err != nil || len(logs) > 0 {
 		want = 1 // a single node keeps its commit log in the region's directory, and may be older than this file
 	}

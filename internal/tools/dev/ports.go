@@ -52,6 +52,7 @@ func (d *Deployment) listenFor(ctx context.Context, r *Region, n *Node, index in
 		if d.cfg.Port != 0 {
 			port = d.cfg.Port + p.offset + index
 		}
+
 		listener, err := d.network.Region(r.Name).Listen(ctx, net.JoinHostPort("127.0.0.1", strconv.Itoa(port)))
 		if err != nil {
 			const remedy = "choose another --port, or use --port 0 to pick free ports"
@@ -63,6 +64,7 @@ func (d *Deployment) listenFor(ctx context.Context, r *Region, n *Node, index in
 		}
 		*p.listener = listener
 	}
+
 	n.URL, n.Admin = "http://"+l.Edge.Addr().String(), "http://"+l.Admin.Addr().String()
 	n.peer = l.Peer.Addr().String()
 	return nil

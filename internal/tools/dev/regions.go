@@ -19,6 +19,7 @@ func (d *Deployment) startNodes(ctx context.Context) (err error) {
 	if _, err := config.LoadObjectives(d.cfg.ObjectivesFile); err != nil {
 		return err // a node's error would name a setting that the user has not written
 	}
+
 	for _, r := range d.Regions {
 		for _, n := range r.Nodes {
 			opts := d.optionsOf(r, n)
@@ -28,6 +29,7 @@ func (d *Deployment) startNodes(ctx context.Context) (err error) {
 			}
 		}
 	}
+
 	starting, ctx := errgroup.WithContext(ctx)
 	for _, r := range d.Regions {
 		for _, n := range r.Nodes {
@@ -44,6 +46,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Standby = d.cfg.Standby[r.Name]
 	c.Edge.Origins = d.cfg.Origins
 	c.Admin.ObjectivesFile = d.cfg.ObjectivesFile
+
 	c.Auth.Keys = []config.Key{
 		{SecretFile: d.SecretFile},
 		{SecretFile: d.ServiceSecretFile, Role: string(auth.RoleService)},
@@ -52,6 +55,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.SendHook.URL, c.SendHook.SecretFile, c.SendHook.Zone = d.cfg.SendHook, d.SendHookSecretFile, r.Name
 	c.Auth.Leeway = 0 // one machine has one clock
 	c.Auth.Accounts.Enabled, c.Auth.Accounts.PasskeyDomain = true, "localhost"
+
 	c.Log.Shards, c.Log.Keep = d.cfg.Shards, d.cfg.Keep
 	c.Log.FinalizeAfter = 0 // all nodes are upgraded together
 	c.Users.Directory = "all"
@@ -60,6 +64,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	c.Store = config.Store{URL: d.cfg.Database, Zone: r.Name}
 	c.Files.To, c.Files.Zone, c.Files.UserBytes = d.filesDir(r), r.Name, 0
 	c.TURN.Listen, c.TURN.Allow = "127.0.0.1:0", []string{"127.0.0.1"}
+
 	for _, voter := range r.Nodes {
 		c.Log.Voters = append(c.Log.Voters, voter.Name)
 	}
@@ -70,6 +75,7 @@ func (d *Deployment) configOf(r *Region, n *Node) *config.Config {
 	if first := r.Nodes[0]; n != first {
 		c.Gossip.Join = []string{first.Running.Members().Addr()}
 	}
+
 	c.Links = make(map[string][]string)
 	for _, other := range d.Regions {
 		if other == r {

@@ -29,6 +29,7 @@ func (d *Deployment) sampleLines() []sampleLine {
 	message := func(from int, name, text string) sampleLine {
 		return sampleLine{from: from, kind: event.KindMessage, text: text, name: name}
 	}
+
 	return []sampleLine{
 		message(alice, "welcome", "Welcome to Parley! I'm in **"+region(alice)+"**. Where is everyone?"),
 		message(bob, "", "In **"+region(bob)+"**. Each of us is connected to the nearest region."),
@@ -58,8 +59,10 @@ func (d *Deployment) createSample(ctx context.Context) error {
 	if !d.cfg.Sample || d.hasOldData {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
+
 	var clients []*client.Client
 	defer func() {
 		for _, c := range clients {
@@ -73,6 +76,7 @@ func (d *Deployment) createSample(ctx context.Context) error {
 		}
 		clients = append(clients, c)
 	}
+
 	if err := d.postSample(ctx, clients); err != nil {
 		return fmt.Errorf("create the sample room (--sample=false starts without it): %w", err)
 	}
@@ -99,6 +103,7 @@ func (d *Deployment) postSample(ctx context.Context, clients []*client.Client) e
 	if err != nil {
 		return err
 	}
+
 	head, named := room.Head, make(map[string]event.ID)
 	for _, line := range d.sampleLines() {
 		if line.from >= len(clients) {
@@ -107,6 +112,7 @@ func (d *Deployment) postSample(ctx context.Context, clients []*client.Client) e
 		if err := d.waitForEvents(ctx, line.from, room.ID, head); err != nil {
 			return err
 		}
+
 		sent, err := clients[line.from].Send(ctx, wire.Send{
 			Conv:     room.ID,
 			Kind:     line.kind,
@@ -118,11 +124,13 @@ func (d *Deployment) postSample(ctx context.Context, clients []*client.Client) e
 		if err != nil {
 			return err
 		}
+
 		head = head.With(sent.ID.Origin, sent.ID.Seq)
 		if line.name != "" {
 			named[line.name] = sent.ID
 		}
 	}
+
 	for region := range clients {
 		if err := d.waitForEvents(ctx, region, room.ID, head); err != nil {
 			return err

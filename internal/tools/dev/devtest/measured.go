@@ -23,11 +23,13 @@ func StartMeasured(t *testing.T, way time.Duration, cfg dev.Config) (*dev.Deploy
 	var err error
 	cfg.Delays, err = wan.Load(way.String(), cfg.Regions)
 	require.NoError(t, err)
+
 	d, err := dev.Start(t.Context(), cfg)
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, d.Close()) })
 	secret, err := auth.ReadSecret(d.SecretFile)
 	require.NoError(t, err)
+
 	parleytest.Until(t, func() string {
 		if slices.ContainsFunc(d.Regions, func(r *dev.Region) bool { return !measures(t, r) }) {
 			return "a region is not measuring its messages yet"
