@@ -36,7 +36,7 @@ func run(ctx context.Context) error {
 	rates := flag.String("rates", "500,2000,5000,10000",
 		"comma-separated message rates (per second) for the rooms workload")
 	duration := flag.Duration("duration", 30*time.Second, "duration of each run")
-	rounds := flag.Int("rounds", 3, "number of runs per system and load; the median is reported")
+	rounds := flag.Int("rounds", 3, "number of runs per system and load; the median and the range are reported")
 	parley := flag.String("parley", "parley", "path to the parley binary")
 	only := flag.String("only", "", "comma-separated systems to run: parley, parley-search, centrifugo-redis, "+
 		"centrifugo-memory, parley-3, parley-3-search, nats-3 (default all)")

@@ -12,7 +12,7 @@ type table struct{ w *tabwriter.Writer }
 
 func newTable(out io.Writer) table {
 	t := table{tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)}
-	fmt.Fprintln(t.w, "LOAD\tSYSTEM\tP50\tP99\tCPU PER OP\tMEMORY\tP50 VS PARLEY\tP99\tCPU\t")
+	fmt.Fprintln(t.w, "LOAD\tSYSTEM\tP50, MS\tP99, MS\tCPU PER OP, µS\tMEMORY\tP50 VS PARLEY\tP99\tCPU\t")
 	return t
 }
 
@@ -28,8 +28,7 @@ func (t table) add(l load, systems []system, runs map[string][]*figures) {
 			fmt.Fprintf(t.w, "%v\t%s\tfailed\t\t\t\t\t\t\t\n", l, s.name)
 			continue
 		}
-		fmt.Fprintf(t.w, "%v\t%s\t%.2f ms\t%.2f ms\t%.1f µs\t%.0f MB\t",
-			l, s.name, own.p50, own.p99, own.cpu, own.memory/1e6)
+		fmt.Fprintf(t.w, "%v\t%s\t%v\t%v\t%v\t%.0f MB\t", l, s.name, own.p50, own.p99, own.cpu, own.memory.median/1e6)
 
 		base := summarize(runs["parley"])
 		if s.nodes == 3 {
@@ -39,14 +38,20 @@ func (t table) add(l load, systems []system, runs map[string][]*figures) {
 			fmt.Fprintln(t.w, "\t\t\t")
 			continue
 		}
-		fmt.Fprintf(t.w, "%.2f\t%.2f\t%.2f\t\n", own.p50/base.p50, own.p99/base.p99, own.cpu/base.cpu)
+		fmt.Fprintf(t.w, "%.2f\t%.2f\t%.2f\t\n",
+			own.p50.median/base.p50.median, own.p99.median/base.p99.median, own.cpu.median/base.cpu.median)
 	}
 }
 
 func (t table) flush() error { return t.w.Flush() }
 
-// summary has the medians of several rounds: milliseconds, microseconds of processor time, and bytes.
-type summary struct{ p50, p99, cpu, memory float64 }
+// spread has the median and the range of a figure over several rounds.
+type spread struct{ median, least, most float64 }
+
+func (s spread) String() string { return fmt.Sprintf("%.2f (%.2f-%.2f)", s.median, s.least, s.most) }
+
+// summary has the figures of several rounds: milliseconds, microseconds of processor time, and bytes.
+type summary struct{ p50, p99, cpu, memory spread }
 
 // summarize returns nil if there are no rounds, or if one has failed.
 func summarize(rounds []*figures) *summary {
@@ -54,19 +59,20 @@ func summarize(rounds []*figures) *summary {
 		return nil
 	}
 
-	median := func(of func(*figures) float64) float64 {
+	spreadOf := func(of func(*figures) float64) spread {
 		values := make([]float64, len(rounds))
 		for i, f := range rounds {
 			values[i] = of(f)
 		}
 		slices.Sort(values)
-		return (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+		median := (values[(len(values)-1)/2] + values[len(values)/2]) / 2
+		return spread{median: median, least: values[0], most: values[len(values)-1]}
 	}
 
 	return &summary{
-		p50:    median(func(f *figures) float64 { return f.Latency.P50 }),
-		p99:    median(func(f *figures) float64 { return f.Latency.P99 }),
-		cpu:    median((*figures).cpuMicros),
-		memory: median(func(f *figures) float64 { return float64(f.Server.ResidentBytes) }),
+		p50:    spreadOf(func(f *figures) float64 { return f.Latency.P50 }),
+		p99:    spreadOf(func(f *figures) float64 { return f.Latency.P99 }),
+		cpu:    spreadOf((*figures).cpuMicros),
+		memory: spreadOf(func(f *figures) float64 { return float64(f.Server.ResidentBytes) }),
 	}
 }
