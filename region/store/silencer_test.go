@@ -44,7 +44,8 @@ func newSilencer(t *testing.T, url string) *silencer {
 			}
 			defer client.Close()
 
-			server, err := net.Dial(pgconn.NetworkAddress(c.Host, c.Port))
+			network, address := pgconn.NetworkAddress(c.Host, c.Port) // go vet crashes if this is the argument
+			server, err := net.Dial(network, address)
 			if err != nil {
 				return
 			}
