@@ -57,11 +57,12 @@ func (t *txn) deleteReportedText(x *logpb.Report) error {
 	return t.delete(reportedTextKey(x.GetId()))
 }
 
-// eraseReportedTexts deletes the texts that a user has written. Their messages may be gone, so eraseEvents can't find
-// these texts.
+// eraseReportedTexts deletes the texts that a user has written or decrypted. Their messages or rooms may be gone, so
+// eraseEvents can't find these texts.
 func (t *txn) eraseReportedTexts(user string) (Result, error) {
 	return Result{}, t.deleteReportedTexts(event.Conv{}, func(x *logpb.Report) bool {
-		return x.GetAuthor() == user || x.GetForwarded() == user
+		hasDecrypted := t.version >= versionErasedReporters && x.GetHasText() && x.GetReporter() == user
+		return x.GetAuthor() == user || x.GetForwarded() == user || hasDecrypted
 	})
 }
 

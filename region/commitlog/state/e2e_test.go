@@ -143,3 +143,19 @@ func TestReportedTextOutlastsOnlyDeletions(t *testing.T) {
 		})
 	}
 }
+
+func TestErasureFindsTheTextThatAReporterDecryptedInADeletedRoom(t *testing.T) {
+	for version, isKept := range map[uint32]bool{versionErasedReporters - 1: true, versionErasedReporters: false} {
+		aa := newRetentionRegions(t, "aa").at("aa")
+		aa.version = version
+		room := aa.encryptedRoom("a0", "a1")
+		report := reportOf(room, "a1", aa.do(encryptedMessage(room, "a0", "k")))
+		report.ReportMessage.Text, report.ReportMessage.Sent = "decrypted", aa.clock
+		aa.do(report)
+		aa.do(configure(room, "a0", event.SettingDeleted))
+		aa.finalizeDeletions()
+
+		aa.do(&logpb.Command{EraseReportedTexts: "a1"})
+		require.Equal(t, isKept, aa.stores("decrypted"), "version %d", version)
+	}
+}

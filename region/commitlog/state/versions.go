@@ -295,4 +295,7 @@ const (
 	VersionBackfillEverywhere = 9
 	// VersionCorrections is the first version whose notices record what devices show: see notify_shown.go.
 	VersionCorrections = 9
+	// versionErasedReporters is the first version that erases the texts that a reporter has decrypted in a room that
+	// was deleted since.
+	versionErasedReporters = 9
 )
