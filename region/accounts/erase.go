@@ -120,6 +120,9 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 		x.note(x.eraseJoined(ctx, sh))
 		x.note(x.eraseForwarded(ctx, sh))
 		x.note(x.eraseReportedTexts(ctx, sh))
+		if !onlyCount {
+			x.note(eraseNotices(ctx, sh, user))
+		}
 	}
 
 	if !onlyCount && er.uploads != nil {

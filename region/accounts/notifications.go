@@ -2,11 +2,17 @@ package accounts
 
 import (
 	"context"
+	"errors"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
+
+// maxErasedNotices is how many notices one command removes.
+const maxErasedNotices = 500
 
 // Notifications returns the settings for notifications by user. Users without settings are missing.
 func (a *Accounts) Notifications(ctx context.Context, users []string) (map[string]*logpb.NotificationSettings, error) {
@@ -66,4 +72,24 @@ func (a *Accounts) eraseNotifications(ctx context.Context, user string) error {
 		return err
 	}
 	return a.ChangeNotifications(ctx, &logpb.NotificationChange{User: user, Erase: true})
+}
+
+// eraseNotices removes a shard's records of what a user was notified of, or is yet to be.
+func eraseNotices(ctx context.Context, sh shard.Shard, user string) error {
+	for range 2 { // removing a digest's notice leaves one for the next digest, if that was requested
+		notices, err := sh.NoticesOf(ctx, user)
+		if errors.Is(err, shard.ErrUnsupported) {
+			return nil // the leader runs an earlier version, whose log has none
+		}
+		if err != nil || len(notices) == 0 {
+			return err
+		}
+
+		for some := range slices.Chunk(notices, maxErasedNotices) {
+			if _, err := sh.Execute(ctx, &logpb.Command{Notices: &logpb.Notices{Remove: some}}); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
