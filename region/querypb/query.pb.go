@@ -158,6 +158,7 @@ type AskRequest struct {
 	//	*AskRequest_BytesAfter
 	//	*AskRequest_Inventory
 	//	*AskRequest_List
+	//	*AskRequest_LastSeen
 	//	*AskRequest_UnfinishedMoves
 	//	*AskRequest_IsMoving
 	//	*AskRequest_Roamers
@@ -183,6 +184,7 @@ type AskRequest struct {
 	//	*AskRequest_Changes
 	//	*AskRequest_Threads
 	//	*AskRequest_ThreadMarks
+	//	*AskRequest_FollowedRoots
 	//	*AskRequest_Reported
 	//	*AskRequest_RecordSets
 	//	*AskRequest_Forwarded
@@ -440,6 +442,15 @@ func (x *AskRequest) GetList() *logpb.ListQuery {
 	return nil
 }
 
+func (x *AskRequest) GetLastSeen() string {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_LastSeen); ok {
+			return x.LastSeen
+		}
+	}
+	return ""
+}
+
 func (x *AskRequest) GetUnfinishedMoves() *UnfinishedMovesQuery {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_UnfinishedMoves); ok {
@@ -665,6 +676,15 @@ func (x *AskRequest) GetThreadMarks() *MessagesQuery {
 	return nil
 }
 
+func (x *AskRequest) GetFollowedRoots() *logpb.ThreadsQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_FollowedRoots); ok {
+			return x.FollowedRoots
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetReported() *logpb.Report {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Reported); ok {
@@ -843,6 +863,10 @@ type AskRequest_List struct {
 	List *logpb.ListQuery `protobuf:"bytes,1500,opt,name=list,proto3,oneof"`
 }
 
+type AskRequest_LastSeen struct {
+	LastSeen string `protobuf:"bytes,1501,opt,name=last_seen,json=lastSeen,proto3,oneof"` // of a user
+}
+
 type AskRequest_UnfinishedMoves struct {
 	UnfinishedMoves *UnfinishedMovesQuery `protobuf:"bytes,210,opt,name=unfinished_moves,json=unfinishedMoves,proto3,oneof"`
 }
@@ -943,6 +967,10 @@ type AskRequest_ThreadMarks struct {
 	ThreadMarks *MessagesQuery `protobuf:"bytes,1701,opt,name=thread_marks,json=threadMarks,proto3,oneof"` // of member, in the threads with these roots
 }
 
+type AskRequest_FollowedRoots struct {
+	FollowedRoots *logpb.ThreadsQuery `protobuf:"bytes,1702,opt,name=followed_roots,json=followedRoots,proto3,oneof"` // only user and conv
+}
+
 type AskRequest_Reported struct {
 	Reported *logpb.Report `protobuf:"bytes,1600,opt,name=reported,proto3,oneof"`
 }
@@ -1019,6 +1047,8 @@ func (*AskRequest_Inventory) isAskRequest_Of() {}
 
 func (*AskRequest_List) isAskRequest_Of() {}
 
+func (*AskRequest_LastSeen) isAskRequest_Of() {}
+
 func (*AskRequest_UnfinishedMoves) isAskRequest_Of() {}
 
 func (*AskRequest_IsMoving) isAskRequest_Of() {}
@@ -1068,6 +1098,8 @@ func (*AskRequest_Changes) isAskRequest_Of() {}
 func (*AskRequest_Threads) isAskRequest_Of() {}
 
 func (*AskRequest_ThreadMarks) isAskRequest_Of() {}
+
+func (*AskRequest_FollowedRoots) isAskRequest_Of() {}
 
 func (*AskRequest_Reported) isAskRequest_Of() {}
 
@@ -2776,6 +2808,7 @@ type AskReply struct {
 	Roamers              []*logpb.Roamer               `protobuf:"bytes,3400,rep,name=roamers,proto3" json:"roamers,omitempty"`
 	Inventory            *Inventory                    `protobuf:"bytes,950,opt,name=inventory,proto3" json:"inventory,omitempty"`
 	Listed               []*logpb.Listed               `protobuf:"bytes,1500,rep,name=listed,proto3" json:"listed,omitempty"`
+	LastSeen             int64                         `protobuf:"varint,1501,opt,name=last_seen,json=lastSeen,proto3" json:"last_seen,omitempty"` // Unix milliseconds
 	RecordSets           *logpb.SignedSets             `protobuf:"bytes,2000,opt,name=record_sets,json=recordSets,proto3" json:"record_sets,omitempty"`
 	Retention            *logpb.RetentionReply         `protobuf:"bytes,1550,opt,name=retention,proto3" json:"retention,omitempty"`
 	Contacts             []*Contact                    `protobuf:"bytes,270,rep,name=contacts,proto3" json:"contacts,omitempty"`
@@ -2797,6 +2830,7 @@ type AskReply struct {
 	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; earlier versions ignore it
 	Threads              []*logpb.ThreadView           `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
 	ThreadMarks          []*logpb.ThreadMark           `protobuf:"bytes,1701,rep,name=thread_marks,json=threadMarks,proto3" json:"thread_marks,omitempty"`
+	FollowedRoots        []*logpb.Pos                  `protobuf:"bytes,1702,rep,name=followed_roots,json=followedRoots,proto3" json:"followed_roots,omitempty"`
 	Pins                 []*logpb.Pos                  `protobuf:"bytes,830,rep,name=pins,proto3" json:"pins,omitempty"`
 	StoredRow            uint64                        `protobuf:"varint,960,opt,name=stored_row,json=storedRow,proto3" json:"stored_row,omitempty"`
 	IsUntrimmed          bool                          `protobuf:"varint,962,opt,name=is_untrimmed,json=isUntrimmed,proto3" json:"is_untrimmed,omitempty"`
@@ -3028,6 +3062,13 @@ func (x *AskReply) GetListed() []*logpb.Listed {
 	return nil
 }
 
+func (x *AskReply) GetLastSeen() int64 {
+	if x != nil {
+		return x.LastSeen
+	}
+	return 0
+}
+
 func (x *AskReply) GetRecordSets() *logpb.SignedSets {
 	if x != nil {
 		return x.RecordSets
@@ -3171,6 +3212,13 @@ func (x *AskReply) GetThreads() []*logpb.ThreadView {
 func (x *AskReply) GetThreadMarks() []*logpb.ThreadMark {
 	if x != nil {
 		return x.ThreadMarks
+	}
+	return nil
+}
+
+func (x *AskReply) GetFollowedRoots() []*logpb.Pos {
+	if x != nil {
+		return x.FollowedRoots
 	}
 	return nil
 }
@@ -3964,7 +4012,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xb0\x16\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x97\x17\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -3992,7 +4040,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\vbytes_after\x18\x12 \x01(\x04H\x00R\n" +
 	"bytesAfter\x12@\n" +
 	"\tinventory\x18\xb6\a \x01(\v2\x1f.parley.query.v1.InventoryQueryH\x00R\tinventory\x12/\n" +
-	"\x04list\x18\xdc\v \x01(\v2\x18.parley.log.v1.ListQueryH\x00R\x04list\x12S\n" +
+	"\x04list\x18\xdc\v \x01(\v2\x18.parley.log.v1.ListQueryH\x00R\x04list\x12\x1e\n" +
+	"\tlast_seen\x18\xdd\v \x01(\tH\x00R\blastSeen\x12S\n" +
 	"\x10unfinished_moves\x18\xd2\x01 \x01(\v2%.parley.query.v1.UnfinishedMovesQueryH\x00R\x0funfinishedMoves\x12\x1e\n" +
 	"\tis_moving\x18\xd3\x01 \x01(\tH\x00R\bisMoving\x128\n" +
 	"\aroamers\x18\xc8\x1a \x01(\v2\x1b.parley.log.v1.RoamersQueryH\x00R\aroamers\x12;\n" +
@@ -4021,7 +4070,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\bmessages\x18\xbf\x06 \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\bmessages\x12:\n" +
 	"\achanges\x18\xd8\x1d \x01(\v2\x1d.parley.query.v1.ChangesQueryH\x00R\achanges\x128\n" +
 	"\athreads\x18\xa4\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\athreads\x12D\n" +
-	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x124\n" +
+	"\fthread_marks\x18\xa5\r \x01(\v2\x1e.parley.query.v1.MessagesQueryH\x00R\vthreadMarks\x12E\n" +
+	"\x0efollowed_roots\x18\xa6\r \x01(\v2\x1b.parley.log.v1.ThreadsQueryH\x00R\rfollowedRoots\x124\n" +
 	"\breported\x18\xc0\f \x01(\v2\x15.parley.log.v1.ReportH\x00R\breported\x12=\n" +
 	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.SignedSetsH\x00R\n" +
 	"recordSets\x12@\n" +
@@ -4171,7 +4221,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\x85\x15\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xdf\x15\n" +
 	"\bAskReply\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
@@ -4205,7 +4255,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\tis_moving\x18\xd3\x01 \x01(\bR\bisMoving\x120\n" +
 	"\aroamers\x18\xc8\x1a \x03(\v2\x15.parley.log.v1.RoamerR\aroamers\x129\n" +
 	"\tinventory\x18\xb6\a \x01(\v2\x1a.parley.query.v1.InventoryR\tinventory\x12.\n" +
-	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12;\n" +
+	"\x06listed\x18\xdc\v \x03(\v2\x15.parley.log.v1.ListedR\x06listed\x12\x1c\n" +
+	"\tlast_seen\x18\xdd\v \x01(\x03R\blastSeen\x12;\n" +
 	"\vrecord_sets\x18\xd0\x0f \x01(\v2\x19.parley.log.v1.SignedSetsR\n" +
 	"recordSets\x12<\n" +
 	"\tretention\x18\x8e\f \x01(\v2\x1d.parley.log.v1.RetentionReplyR\tretention\x125\n" +
@@ -4228,7 +4279,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\areplies\x18\xfc\x02 \x03(\rR\areplies\x12\x1c\n" +
 	"\tin_thread\x18\xfd\x02 \x01(\bR\binThread\x124\n" +
 	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12=\n" +
-	"\fthread_marks\x18\xa5\r \x03(\v2\x19.parley.log.v1.ThreadMarkR\vthreadMarks\x12'\n" +
+	"\fthread_marks\x18\xa5\r \x03(\v2\x19.parley.log.v1.ThreadMarkR\vthreadMarks\x12:\n" +
+	"\x0efollowed_roots\x18\xa6\r \x03(\v2\x12.parley.log.v1.PosR\rfollowedRoots\x12'\n" +
 	"\x04pins\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\x04pins\x12\x1e\n" +
 	"\n" +
 	"stored_row\x18\xc0\a \x01(\x04R\tstoredRow\x12\"\n" +
@@ -4439,88 +4491,90 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	22,  // 24: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
 	43,  // 25: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
 	23,  // 26: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	44,  // 27: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	45,  // 28: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
-	10,  // 29: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	46,  // 30: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,   // 31: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	33,  // 32: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,   // 33: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	47,  // 34: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	48,  // 35: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,   // 36: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	49,  // 37: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,   // 38: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,   // 39: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,   // 40: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	16,  // 41: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
-	50,  // 42: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
-	50,  // 43: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
-	50,  // 44: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	50,  // 45: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	50,  // 46: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	50,  // 47: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
-	51,  // 48: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	52,  // 49: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	53,  // 50: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	50,  // 51: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	54,  // 52: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
-	55,  // 53: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	33,  // 54: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	56,  // 55: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	57,  // 56: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	58,  // 57: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	59,  // 58: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	60,  // 59: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	50,  // 60: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	48,  // 61: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	38,  // 62: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	61,  // 63: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,   // 64: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	62,  // 65: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	45,  // 66: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	63,  // 67: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	32,  // 68: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	16,  // 69: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	64,  // 70: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
-	65,  // 71: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	66,  // 72: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	67,  // 73: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	68,  // 74: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	69,  // 75: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	70,  // 76: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	47,  // 77: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	71,  // 78: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	72,  // 79: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	73,  // 80: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	29,  // 81: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	74,  // 82: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	75,  // 83: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	76,  // 84: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	50,  // 85: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	49,  // 86: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	77,  // 87: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	78,  // 88: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	31,  // 89: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	30,  // 90: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	55,  // 91: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	55,  // 92: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	57,  // 93: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	50,  // 94: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	50,  // 95: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	55,  // 96: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	55,  // 97: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	55,  // 98: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	50,  // 99: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	34,  // 100: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	79,  // 101: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	49,  // 102: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	35,  // 103: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	104, // [104:104] is the sub-list for method output_type
-	104, // [104:104] is the sub-list for method input_type
-	104, // [104:104] is the sub-list for extension type_name
-	104, // [104:104] is the sub-list for extension extendee
-	0,   // [0:104] is the sub-list for field type_name
+	43,  // 27: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
+	44,  // 28: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	45,  // 29: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
+	10,  // 30: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	46,  // 31: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	0,   // 32: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	33,  // 33: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	6,   // 34: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	47,  // 35: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	48,  // 36: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	7,   // 37: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	49,  // 38: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,   // 39: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	4,   // 40: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	5,   // 41: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	16,  // 42: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	50,  // 43: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
+	50,  // 44: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
+	50,  // 45: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	50,  // 46: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	50,  // 47: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	50,  // 48: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
+	51,  // 49: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	52,  // 50: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	53,  // 51: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	50,  // 52: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	54,  // 53: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
+	55,  // 54: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	33,  // 55: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	56,  // 56: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	57,  // 57: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	58,  // 58: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	59,  // 59: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	60,  // 60: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	50,  // 61: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	48,  // 62: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	38,  // 63: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	61,  // 64: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	5,   // 65: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	62,  // 66: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	45,  // 67: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	63,  // 68: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	32,  // 69: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	16,  // 70: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	64,  // 71: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	65,  // 72: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	66,  // 73: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	67,  // 74: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	68,  // 75: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	69,  // 76: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	70,  // 77: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	47,  // 78: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	71,  // 79: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	72,  // 80: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	73,  // 81: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	29,  // 82: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	74,  // 83: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	75,  // 84: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	76,  // 85: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	50,  // 86: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
+	50,  // 87: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	49,  // 88: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	77,  // 89: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	78,  // 90: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	31,  // 91: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	30,  // 92: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	55,  // 93: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	55,  // 94: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	57,  // 95: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	50,  // 96: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	50,  // 97: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	55,  // 98: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	55,  // 99: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	55,  // 100: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	50,  // 101: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	34,  // 102: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	79,  // 103: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	49,  // 104: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	35,  // 105: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	106, // [106:106] is the sub-list for method output_type
+	106, // [106:106] is the sub-list for method input_type
+	106, // [106:106] is the sub-list for extension type_name
+	106, // [106:106] is the sub-list for extension extendee
+	0,   // [0:106] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4551,6 +4605,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_BytesAfter)(nil),
 		(*AskRequest_Inventory)(nil),
 		(*AskRequest_List)(nil),
+		(*AskRequest_LastSeen)(nil),
 		(*AskRequest_UnfinishedMoves)(nil),
 		(*AskRequest_IsMoving)(nil),
 		(*AskRequest_Roamers)(nil),
@@ -4576,6 +4631,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Changes)(nil),
 		(*AskRequest_Threads)(nil),
 		(*AskRequest_ThreadMarks)(nil),
+		(*AskRequest_FollowedRoots)(nil),
 		(*AskRequest_Reported)(nil),
 		(*AskRequest_RecordSets)(nil),
 		(*AskRequest_Forwarded)(nil),

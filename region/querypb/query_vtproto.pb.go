@@ -970,6 +970,22 @@ func (m *AskRequest_List) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	}
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_LastSeen) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_LastSeen) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	i -= len(m.LastSeen)
+	copy(dAtA[i:], m.LastSeen)
+	i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.LastSeen)))
+	i--
+	dAtA[i] = 0x5d
+	i--
+	dAtA[i] = 0xea
+	return len(dAtA) - i, nil
+}
 func (m *AskRequest_Retention) MarshalToVT(dAtA []byte) (int, error) {
 	size := m.SizeVT()
 	return m.MarshalToSizedBufferVT(dAtA[:size])
@@ -1075,6 +1091,33 @@ func (m *AskRequest_ThreadMarks) MarshalToSizedBufferVT(dAtA []byte) (int, error
 		dAtA[i] = 0x6a
 		i--
 		dAtA[i] = 0xaa
+	}
+	return len(dAtA) - i, nil
+}
+func (m *AskRequest_FollowedRoots) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_FollowedRoots) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	if m.FollowedRoots != nil {
+		size, err := m.FollowedRoots.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x6a
+		i--
+		dAtA[i] = 0xb2
+	} else {
+		i = protohelpers.EncodeVarint(dAtA, i, 0)
+		i--
+		dAtA[i] = 0x6a
+		i--
+		dAtA[i] = 0xb2
 	}
 	return len(dAtA) - i, nil
 }
@@ -3029,6 +3072,20 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i--
 		dAtA[i] = 0xb2
 	}
+	if len(m.FollowedRoots) > 0 {
+		for iNdEx := len(m.FollowedRoots) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.FollowedRoots[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x6a
+			i--
+			dAtA[i] = 0xb2
+		}
+	}
 	if len(m.ThreadMarks) > 0 {
 		for iNdEx := len(m.ThreadMarks) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.ThreadMarks[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -3068,6 +3125,13 @@ func (m *AskReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		dAtA[i] = 0x60
 		i--
 		dAtA[i] = 0xf2
+	}
+	if m.LastSeen != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.LastSeen))
+		i--
+		dAtA[i] = 0x5d
+		i--
+		dAtA[i] = 0xe8
 	}
 	if len(m.Listed) > 0 {
 		for iNdEx := len(m.Listed) - 1; iNdEx >= 0; iNdEx-- {
@@ -4896,6 +4960,16 @@ func (m *AskRequest_List) SizeVT() (n int) {
 	}
 	return n
 }
+func (m *AskRequest_LastSeen) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	l = len(m.LastSeen)
+	n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	return n
+}
 func (m *AskRequest_Retention) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -4946,6 +5020,20 @@ func (m *AskRequest_ThreadMarks) SizeVT() (n int) {
 	_ = l
 	if m.ThreadMarks != nil {
 		l = m.ThreadMarks.SizeVT()
+		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	} else {
+		n += 3
+	}
+	return n
+}
+func (m *AskRequest_FollowedRoots) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	if m.FollowedRoots != nil {
+		l = m.FollowedRoots.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	} else {
 		n += 3
@@ -5902,6 +5990,9 @@ func (m *AskReply) SizeVT() (n int) {
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
 	}
+	if m.LastSeen != 0 {
+		n += 2 + protohelpers.SizeOfVarint(uint64(m.LastSeen))
+	}
 	if m.Retention != nil {
 		l = m.Retention.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
@@ -5914,6 +6005,12 @@ func (m *AskReply) SizeVT() (n int) {
 	}
 	if len(m.ThreadMarks) > 0 {
 		for _, e := range m.ThreadMarks {
+			l = e.SizeVT()
+			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
+	if len(m.FollowedRoots) > 0 {
+		for _, e := range m.FollowedRoots {
 			l = e.SizeVT()
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
@@ -7782,6 +7879,38 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				m.Of = &AskRequest_List{List: v}
 			}
 			iNdEx = postIndex
+		case 1501:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field LastSeen", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Of = &AskRequest_LastSeen{LastSeen: string(dAtA[iNdEx:postIndex])}
+			iNdEx = postIndex
 		case 1550:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Retention", wireType)
@@ -7944,6 +8073,47 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 					return err
 				}
 				m.Of = &AskRequest_ThreadMarks{ThreadMarks: v}
+			}
+			iNdEx = postIndex
+		case 1702:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FollowedRoots", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if oneof, ok := m.Of.(*AskRequest_FollowedRoots); ok {
+				if err := oneof.FollowedRoots.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+					return err
+				}
+			} else {
+				v := &logpb.ThreadsQuery{}
+				if err := v.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+					return err
+				}
+				m.Of = &AskRequest_FollowedRoots{FollowedRoots: v}
 			}
 			iNdEx = postIndex
 		case 1750:
@@ -13626,6 +13796,25 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 1501:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field LastSeen", wireType)
+			}
+			m.LastSeen = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.LastSeen |= int64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		case 1550:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Retention", wireType)
@@ -13727,6 +13916,40 @@ func (m *AskReply) UnmarshalVT(dAtA []byte) error {
 			}
 			m.ThreadMarks = append(m.ThreadMarks, &logpb.ThreadMark{})
 			if err := m.ThreadMarks[len(m.ThreadMarks)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 1702:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field FollowedRoots", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.FollowedRoots = append(m.FollowedRoots, &logpb.Pos{})
+			if err := m.FollowedRoots[len(m.FollowedRoots)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

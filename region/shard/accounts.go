@@ -25,6 +25,19 @@ var accountQuery = register(query[string, *logpb.Account]{
 	decodeReply:   field((*reply).GetAccount),
 })
 
+// LastSeen returns when a user of this shard was last connected to the region, in Unix milliseconds, or 0.
+func (s Shard) LastSeen(ctx context.Context, user string) (int64, error) {
+	return lastSeenQuery.ask(ctx, s, user)
+}
+
+var lastSeenQuery = register(query[string, int64]{
+	encodeRequest: func(user string) *request { return &request{Of: &querypb.AskRequest_LastSeen{LastSeen: user}} },
+	decodeRequest: field((*request).GetLastSeen),
+	read:          leader.LastSeen,
+	encodeReply:   func(at int64) *reply { return &reply{LastSeen: at} },
+	decodeReply:   field((*reply).GetLastSeen),
+})
+
 // Revocation returns the revocation for the user or the token ID in x, or nil. A deactivated user's revocation covers
 // all tokens.
 func (s Shard) Revocation(ctx context.Context, x *logpb.Revocation) (*logpb.Revocation, error) {

@@ -53,6 +53,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.Failovers),
 
 		call(shard.Shard.Account, "cyd"),
+		call(shard.Shard.LastSeen, "ann"),
 		call(shard.Shard.Revocation, &logpb.Revocation{TokenId: "stolen"}),
 		call(shard.Shard.Bots, "ann"),
 		call(shard.Shard.List, &logpb.ListQuery{Words: []string{"smith"}, Limit: 5}),
@@ -79,6 +80,7 @@ func examples(f *fixture) []example {
 			Conv: f.room[:], User: "ann", Events: []*logpb.Pos{logpb.FromID(f.first)},
 		}),
 		call(shard.Shard.ThreadMarks, f.room, "ann", []*event.Event{{Ref: f.first}}),
+		call(shard.Shard.FollowedRoots, f.room, "ann"),
 		call(shard.Shard.Rooms, &logpb.RoomsQuery{Scope: logpb.RoomsQuery_ALL, Text: "tea", Limit: 5}),
 
 		call(shard.Shard.Event, f.room, f.first),

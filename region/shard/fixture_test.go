@@ -61,6 +61,7 @@ func (f *fixture) addUsers() {
 	const issuer = "https://accounts.example.net"
 	for _, cmd := range []*logpb.Command{
 		{Moving: &logpb.Moving{User: "ben"}},
+		{Seen: &logpb.Seen{Users: []string{"ann"}}},
 		{Failover: &logpb.Failover{Region: "bb", Active: true}},
 		{PutAccount: &logpb.Account{User: "cyd", Deactivated: 1}},
 		{RevokeTokens: &logpb.Revocation{TokenId: "stolen"}},

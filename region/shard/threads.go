@@ -60,3 +60,20 @@ var threadMarksQuery = register(query[messagesArgs, state.ThreadMarks]{
 	},
 	emptyIfUnsupported: true,
 })
+
+// FollowedRoots returns the roots of the threads that a user follows in a conversation. A non-member has none.
+func (s Shard) FollowedRoots(ctx context.Context, conv event.Conv, user string) ([]event.ID, error) {
+	return followedRootsQuery.ask(ctx, s, &logpb.ThreadsQuery{Conv: conv[:], User: user})
+}
+
+var followedRootsQuery = register(query[*logpb.ThreadsQuery, []event.ID]{
+	encodeRequest: func(q *logpb.ThreadsQuery) *request {
+		return &request{Of: &querypb.AskRequest_FollowedRoots{FollowedRoots: q}}
+	},
+	decodeRequest: field((*request).GetFollowedRoots),
+	read: func(l leader, q *logpb.ThreadsQuery) ([]event.ID, error) {
+		return l.FollowedRoots(ToConv(q.GetConv()), q.GetUser())
+	},
+	encodeReply: func(roots []event.ID) *reply { return &reply{FollowedRoots: logpb.FromIDs(roots)} },
+	decodeReply: func(a *reply) ([]event.ID, error) { return logpb.ToIDs(a.GetFollowedRoots()), nil },
+})

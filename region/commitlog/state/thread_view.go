@@ -165,6 +165,34 @@ func (r Reader) threadMarksOf(conv event.Conv, user string) (marks []*logpb.Thre
 	return marks, err
 }
 
+// FollowedRoots returns the roots of the threads in a conversation whose marks say that a member follows them. Unlike
+// Threads, it includes threads without replies. A former member has none: replies keep changing their marks, which
+// would reveal where others have mentioned them since.
+func (r Reader) FollowedRoots(conv event.Conv, user string) (roots []event.ID, _ error) {
+	if isMember, err := r.isMember(conv, user); err != nil || !isMember {
+		return nil, err
+	}
+	marks, err := r.threadMarksOf(conv, user)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, stored := range marks {
+		th, err := r.findThread(conv, logpb.ToID(stored.GetRoot()))
+		if err != nil {
+			return nil, err
+		}
+		m, err := r.threadMark(conv, user, th) // merges the marks under the dups of the root
+		if err != nil {
+			return nil, err
+		}
+		if m.GetFollowing() && !slices.Contains(roots, th.id) {
+			roots = append(roots, th.id)
+		}
+	}
+	return roots, nil
+}
+
 // threadReaders returns at most limit users with a mark under a root.
 func (r Reader) threadReaders(conv event.Conv, root event.ID, limit int) (users []string, err error) {
 	prefix := threadReaderKey(conv, root, "")

@@ -41,6 +41,12 @@ func (t *txn) setSeen(x *logpb.Seen) (Result, error) {
 	return Result{}, err
 }
 
+// LastSeen returns when a user was last connected to this region, in Unix milliseconds, or 0 if that is unknown.
+func (r Reader) LastSeen(user string) (int64, error) {
+	seen, err := r.lastSeen([]string{user})
+	return seen[user], err
+}
+
 // lastSeen returns when users were last connected, in Unix milliseconds.
 func (r Reader) lastSeen(users []string) (map[string]int64, error) {
 	seen := make(map[string]int64)
