@@ -84,6 +84,8 @@ type Conversation struct {
 	Favorite      bool     `json:"favorite,omitempty"`
 	Saved         []string `json:"saved,omitempty"` // IDs of messages
 	Blocked       bool     `json:"blocked,omitempty"`
+	// FollowedThreads has the ID of the first message of each thread that the archive's user follows.
+	FollowedThreads []string `json:"followed_threads,omitempty"`
 
 	Messages int      `json:"messages"`
 	Pages    []string `json:"pages,omitempty"` // the paths of the JSON files with its events, in order
@@ -195,6 +197,8 @@ type Account struct {
 	TimeZone    string    `json:"time_zone,omitempty"`
 	HidesTime   bool      `json:"hide_time,omitempty"`
 
+	// LastSeen has an entry for each region that has served the user, the latest first.
+	LastSeen []LastSeen `json:"last_seen,omitempty"`
 	// Visits are the recent days on which a user who roams was connected, and through which regions.
 	Visits     []Visit   `json:"visits,omitempty"`
 	HomeSince  time.Time `json:"home_since,omitzero"`   // of a recent move
@@ -207,6 +211,12 @@ type Account struct {
 
 	Notifications Notifications `json:"notifications,omitzero"`
 	Picture       string        `json:"picture,omitempty"` // a path, set by the Writer
+}
+
+// LastSeen says when a region last served a user.
+type LastSeen struct {
+	Time   time.Time `json:"time"`
+	Region string    `json:"region"`
 }
 
 // Visit says that a user was connected through a region on a day.

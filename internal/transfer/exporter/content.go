@@ -26,6 +26,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 	buffered := bufio.NewWriterSize(out, bufferBytes)
 	w := archive.NewWriter(buffered, x.manifest, x)
 	if a := x.account; a != nil {
+		a.Account.LastSeen = x.readLastSeen(ctx, &w.Omissions)
 		if err := w.AddAccount(a.Account, a.Picture, a.PictureType); err != nil {
 			return err
 		}
@@ -34,6 +35,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 		c := replicas[0].Conversation
 		if x.account != nil {
 			x.account.addSettings(&c)
+			c.FollowedThreads = x.readFollowedThreads(ctx, replicas, &w.Omissions)
 		} else if err := x.addMembers(ctx, &c, replicas[0].region); err != nil {
 			w.Missf("The list of members couldn't be read from %s.", replicas[0].region)
 		}

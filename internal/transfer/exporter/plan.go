@@ -45,6 +45,10 @@ type export struct {
 	account       *exportedAccount // nil for a room
 	authors       []string         // the user and their bots; nil for a room
 	conversations [][]replica      // the replicas of each, the best first
+	reachable     []string         // the regions that have listed their replicas
+	// withoutThreads are the regions that have failed to return followed threads. They aren't asked again, so that one
+	// that hangs delays the export only once.
+	withoutThreads []string
 }
 
 // plan finds the conversations of an archive in all regions, and selects those that its recipient may have.
@@ -133,6 +137,8 @@ func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [
 		if a.Err != nil {
 			unreachable = append(unreachable, a.From)
 			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)
+		} else {
+			x.reachable = append(x.reachable, a.From)
 		}
 		if a.Value.HasPinned && req.Room == "" {
 			x.manifest.LeaveOutf("Rooms that are pinned to a zone outside %s are left out. To get them, "+

@@ -153,6 +153,18 @@ func (ex *Exporter) describeReplica(ctx context.Context, v *state.View, req repl
 	return r, err
 }
 
+// replicaForAskingRegion returns a conversation. It fails if there is none, or if its zone excludes that region.
+func (ex *Exporter) replicaForAskingRegion(ctx context.Context, conv event.Conv) (*state.View, error) {
+	v, err := ex.Conversation(ctx, conv)
+	if err != nil {
+		return nil, err
+	}
+	if asking := regioncall.AskingRegion(ctx); v == nil || !ex.Region.Zones.MayHold(asking, v.Zone) {
+		return nil, problem.Errorf(wire.CodeNotFound, "%s has no replica for %s", ex.RegionName, asking)
+	}
+	return v, nil
+}
+
 // eventsRequest selects the oldest events that Upto covers and After doesn't.
 type eventsRequest struct {
 	Conv    string   `json:"conv"`
@@ -176,13 +188,9 @@ func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out even
 	if err := cmp.Or(convErr, afterErr, uptoErr); err != nil {
 		return out, err
 	}
-	v, err := ex.Conversation(ctx, conv)
+	v, err := ex.replicaForAskingRegion(ctx, conv)
 	if err != nil {
 		return out, err
-	}
-	if v == nil || !ex.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
-		return out, problem.Errorf(wire.CodeNotFound,
-			"%s has no replica for %s", ex.RegionName, regioncall.AskingRegion(ctx))
 	}
 	if v.Settings.IsDeleted() { // or hidden
 		return eventPage{After: req.After}, nil
