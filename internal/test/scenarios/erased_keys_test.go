@@ -29,8 +29,13 @@ func (k deviceKey) String() string {
 
 // sign returns a record with some more fields.
 func (k deviceKey) sign(kind, format string, args ...any) string {
+	return k.signAs("ann", kind, format, args...)
+}
+
+// signAs is sign for another user with the same keys.
+func (k deviceKey) signAs(user, kind, format string, args ...any) string {
 	encode, more := base64.RawURLEncoding.EncodeToString, fmt.Sprintf(format, args...)
-	payload := fmt.Sprintf(`{"t":%q,"user":"ann","root":%q,"by":%q,"ts":1,%s}`, kind, deviceKey(0), k, more)
+	payload := fmt.Sprintf(`{"t":%q,"user":%q,"root":%q,"by":%q,"ts":1,%s}`, kind, user, deviceKey(0), k, more)
 	signed := encode([]byte(`{"alg":"EdDSA"}`)) + "." + encode([]byte(payload))
 	return signed + "." + encode(ed25519.Sign(k.private(), []byte(signed)))
 }

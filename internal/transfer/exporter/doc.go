@@ -11,7 +11,8 @@
 //
 // # Left to others
 //
-// Package archive has the format. Package admin authorizes and audits requests.
+// Package state declares which of its tables are exported, and a test holds this package to that. Package archive has
+// the format. Package admin authorizes and audits requests.
 //
 // # Ownership
 //

@@ -103,6 +103,7 @@
 //
 // # Storage and deletion
 //
+//   - storage_keys.go declares the tables, each with what an erasure and an export do with it (storage_user_data.go).
 //   - storage_compact.go drops old rows, and storage_trim.go drops content that the database has.
 //   - storage_database_copies.go defines the database copies, which the database keeps besides events, and
 //     storage_database_restore.go restores a recovered log from the database.

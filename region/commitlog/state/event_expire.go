@@ -146,7 +146,7 @@ func (r Reader) ExpiringConversations(after event.Conv, limit int) (found []Expi
 		return nil, next, err
 	}
 
-	table := byte(tableConv)
+	table := tableConv
 	if installation.GetDays() == 0 {
 		table = tableRetention // only rooms with their own period
 	}

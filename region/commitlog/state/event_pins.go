@@ -199,7 +199,7 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 			continue
 		}
 
-		table := byte(tablePin)
+		table := tablePin
 		if p.GetRemoved() {
 			table = tableRemovedPin
 			hasRemoved = true

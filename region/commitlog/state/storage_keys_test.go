@@ -4,22 +4,44 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
-	"strings"
+	"path/filepath"
+	"regexp"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 )
 
-func TestEveryTableHasItsOwnByte(t *testing.T) {
-	file, err := parser.ParseFile(token.NewFileSet(), "storage_keys.go", nil, parser.SkipObjectResolution)
+// A table whose prefix is a plain constant would escape the tests of erasure and export.
+func TestEveryTableIsDeclared(t *testing.T) {
+	files, err := filepath.Glob("*.go")
 	require.NoError(t, err)
-	tables := make(map[string]string) // by their byte
-	for n := range ast.Preorder(file) {
-		if spec, ok := n.(*ast.ValueSpec); ok && strings.HasPrefix(spec.Names[0].Name, "table") {
-			name, b := spec.Names[0].Name, spec.Values[0].(*ast.BasicLit).Value
-			require.Empty(t, tables[b], "%s uses the byte %s of another table", name, b)
-			tables[b] = name
+	isTable := regexp.MustCompile(`^table[A-Z]`).MatchString
+
+	for _, name := range files {
+		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution)
+		require.NoError(t, err)
+		for n := range ast.Preorder(file) {
+			spec, ok := n.(*ast.ValueSpec)
+			if !ok || len(spec.Values) == 0 || !isTable(spec.Names[0].Name) {
+				continue
+			}
+			literal, isLiteral := spec.Values[0].(*ast.BasicLit)
+			isPrefix := isLiteral && literal.Kind != token.STRING
+			require.False(t, isPrefix, "%s: declare %s with withUserData or withoutUserData", name, spec.Names[0])
 		}
 	}
-	require.Equal(t, "tableEvent", tables["'e'"], "the test finds the tables")
+}
+
+func TestEveryTableGivesItsReasons(t *testing.T) {
+	for _, table := range Tables() {
+		if table.HasUserData {
+			erasure, export := table.Erasure, table.Export
+			require.Equal(t, erasure.Keeps != 0, erasure.Reason != "", "the erasure of table %q", table.Prefix)
+			require.Equal(t, len(export.Fields) == 0, export.Reason != "", "the export of table %q", table.Prefix)
+		}
+	}
+}
+
+func TestEveryTableHasItsOwnPrefix(t *testing.T) {
+	require.Panics(t, func() { withoutUserData(tableEvent) })
 }
