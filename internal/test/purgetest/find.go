@@ -36,12 +36,14 @@ func find(t testing.TB, dir string, text []byte) (files []string, err error) {
 		if err != nil || !entry.Type().IsRegular() {
 			return err
 		}
+
 		content, err := os.ReadFile(filepath.Join(dir, name))
 		if err == nil && filepath.Ext(name) == ".sst" {
 			var decoded []byte
 			decoded, err = decodeTable(t, content)
 			content = append(content, decoded...)
 		}
+
 		if bytes.Contains(content, text) {
 			files = append(files, name)
 		}
@@ -59,6 +61,7 @@ func decodeTable(t testing.TB, content []byte) (all []byte, err error) {
 		schema := colblk.DefaultKeySchema(&comparer, 16)
 		options.Comparers[name], options.KeySchemas[schema.Name] = &comparer, &schema
 	}
+
 	file, err := sstable.NewSimpleReadable(vfs.NewMemFile(content))
 	if err != nil {
 		return nil, err
@@ -68,10 +71,12 @@ func decodeTable(t testing.TB, content []byte) (all []byte, err error) {
 		return nil, errors.Join(err, file.Close())
 	}
 	defer func() { err = errors.Join(err, table.Close()) }()
+
 	it, err := table.NewIter(sstable.NoTransforms, nil, nil, sstable.AssertNoBlobHandles)
 	if err != nil {
 		return nil, err
 	}
+
 	for kv := it.First(); kv != nil && err == nil; kv = it.Next() {
 		var value []byte
 		value, _, err = kv.Value(nil)

@@ -56,10 +56,12 @@ func temporaryDatabase(t *testing.T, server string) string {
 	t.Helper()
 	u, err := url.Parse(server)
 	require.True(t, err == nil && u.Scheme != "", "COCKROACH_URL: want a URL") // the error would show the password
+
 	drop := func(name string) {
 		_, err := queryStrings(server, "DROP DATABASE IF EXISTS "+name)
 		require.NoError(t, err)
 	}
+
 	existing, err := queryStrings(server, "SELECT datname::text FROM pg_catalog.pg_database")
 	require.NoError(t, err)
 	for _, name := range existing {
@@ -70,10 +72,12 @@ func temporaryDatabase(t *testing.T, server string) string {
 			}
 		}
 	}
+
 	name := fmt.Sprintf("parley_test_%d_%d", time.Now().UnixNano(), databaseCount.Add(1))
 	t.Cleanup(func() { drop(name) })
 	_, err = queryStrings(server, "CREATE DATABASE "+name)
 	require.NoError(t, err)
+
 	u.Path = "/" + name
 	if u.RawQuery != "" {
 		u.RawQuery += "&"

@@ -164,6 +164,7 @@ func NewEvent(e *event.Event) Event {
 		Forwarded: e.Forwarded,
 		Imported:  e.Imported,
 	}
+
 	if e.Kind == event.KindMessage {
 		x.Thread = e.Root().String()
 	}

@@ -136,6 +136,7 @@ func linesOf(events []Event) (lines []*line) {
 		}
 		roots = append(roots, l)
 	}
+
 	for _, l := range roots {
 		lines = append(append(lines, l), l.replies...)
 	}
@@ -186,6 +187,7 @@ func describe(e Event) (action, text string) {
 	if call, ok := (&event.Event{Kind: e.Kind, Text: e.Text}).Call(); ok {
 		return call.Action(), ""
 	}
+
 	switch {
 	case e.Kind == event.KindJoin && e.Text == e.From:
 		return "joined", ""

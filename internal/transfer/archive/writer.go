@@ -95,6 +95,7 @@ func (w *Writer) AddConversation(ctx context.Context, c Conversation, events ite
 	if c.isEncrypted() {
 		w.LeaveOutf("End-to-end encrypted messages and files are only included as ciphertext.")
 	}
+
 	var page []Event
 	size, earlier := 0, make(pagesByMessage)
 	for e := range events {
@@ -104,11 +105,13 @@ func (w *Writer) AddConversation(ctx context.Context, c Conversation, events ite
 			}
 			page, size = nil, 0
 		}
+
 		if e.Kind == event.KindMessage {
 			c.Messages++
 		}
 		page, size = append(page, e), size+len(e.Text)+len(e.Data)
 	}
+
 	if len(page) > 0 {
 		if err := w.addPage(ctx, &c, page, earlier, false); err != nil {
 			return err
@@ -129,6 +132,7 @@ func (w *Writer) addPage(
 			}
 		}
 	}
+
 	pathOf := func(number int) string { return fmt.Sprintf("%s/%05d.json", directoryOf(*c), number) }
 	p := page{Title: c.Title(), Topic: c.Topic, User: w.User, Number: len(c.Pages) + 1, Lines: linesOf(events)}
 	p.IsEncrypted = c.isEncrypted()
@@ -139,6 +143,7 @@ func (w *Writer) addPage(
 	if hasNext {
 		p.Next = pathOf(p.Number + 1)
 	}
+
 	path := pathOf(p.Number)
 	c.Pages = append(c.Pages, path)
 	earlier.link(p.Lines, path)
@@ -155,6 +160,7 @@ func (w *Writer) addFile(ctx context.Context, f *File) error {
 	if isKnown {
 		return nil
 	}
+
 	path := pathOf(*f)
 	w.paths[f.ID] = ""
 	content, err := w.source.OpenFile(ctx, f.ID)
@@ -163,10 +169,12 @@ func (w *Writer) addFile(ctx context.Context, f *File) error {
 		return ctx.Err()
 	}
 	defer func() { _ = content.Close() }() // it was only read
+
 	entry, err := w.create(path)
 	if err != nil {
 		return err
 	}
+
 	out := &recordingWriter{Writer: entry}
 	copied, err := io.Copy(out, content)
 	switch {

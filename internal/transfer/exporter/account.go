@@ -44,6 +44,7 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 	if err != nil {
 		return err
 	}
+
 	remote, cancel := progress.WithTimeout(ctx, usersTimeout)
 	defer cancel()
 	if x.account, err = accountCall.In(remote, x.Exporter, home, accountRequest{user}); err != nil {
@@ -52,6 +53,7 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 			return err
 		}
 	}
+
 	x.account.Account.Home, x.authors = home, x.account.Authors
 	records, err := x.Region.Directory.SignedRecords(ctx, user) // every region has them
 	for _, record := range records {
@@ -68,11 +70,13 @@ func (a *exportedAccount) addSettings(c *archive.Conversation) {
 			return bytes.Equal(id, conv[:])
 		})
 	}
+
 	for level, convs := range a.Levels {
 		if isIn(convs) {
 			c.Notifications = level
 		}
 	}
+
 	c.Favorite = isIn(a.Favorites)
 	for _, b := range a.Saved {
 		if isIn(b.GetConv()) {
@@ -99,6 +103,7 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 	if err != nil {
 		return nil, fmt.Errorf("read the account of %s: %w", user, err)
 	}
+
 	s := settings[user]
 	a := &exportedAccount{
 		Account: archive.Account{
@@ -119,6 +124,7 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 		Favorites:   s.GetFavourites(),
 		Saved:       s.GetBookmarks().GetSaved(),
 	}
+
 	if until := profile.GetStatus().GetUntil(); until != 0 {
 		a.Account.StatusUntil = time.UnixMilli(until).UTC()
 	}
@@ -126,6 +132,7 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 	if login != nil && login.User == user { // Get ignores case, which users of tokens may differ in
 		addLogin(&a.Account, login)
 	}
+
 	for _, bot := range bots {
 		a.Authors = append(a.Authors, bot.GetUser())
 		if !bot.GetRemoved() {

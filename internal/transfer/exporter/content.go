@@ -31,6 +31,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
+
 	for _, replicas := range x.conversations {
 		c := replicas[0].Conversation
 		if x.account != nil {
@@ -43,6 +44,7 @@ func (x *export) write(ctx context.Context, out io.Writer) error {
 			return err
 		}
 	}
+
 	if err := w.Close(); err != nil {
 		return err
 	}
@@ -71,11 +73,13 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 			head, _ := event.ParseCursor(r.Head) // a region has printed it
 			upto = upto.Max(head)
 		}
+
 		req, lost := eventsRequest{Conv: replicas[0].ID, Upto: upto.String(), Authors: x.authors}, 0
 		isDone := func() bool {
 			after, err := event.ParseCursor(req.After)
 			return err == nil && after.Covers(upto)
 		}
+
 		for _, r := range replicas {
 			for more := true; more && !isDone(); {
 				page, err := x.readEvents(ctx, r.region, req)
@@ -83,6 +87,7 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 					x.Logger.Info("an export cannot read a conversation", "conv", r.ID, "from", r.region, "err", err)
 					break
 				}
+
 				for _, e := range page.Events {
 					if !yield(e) {
 						return
@@ -91,6 +96,7 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 				more, req.After, lost = page.More && page.After != req.After, page.After, lost+page.Lost
 			}
 		}
+
 		if title := replicas[0].Title(); !isDone() {
 			omissions.Missf("Some messages in “%s” couldn't be read from any region.", title)
 		} else if lost > 0 {

@@ -29,12 +29,14 @@ func (ex *Exporter) Send(w http.ResponseWriter, r *http.Request, req Request, to
 		}
 		defer slots.Release(to.User)
 	}
+
 	out := patientWriter{w, http.NewResponseController(w)}
 	_ = out.controller.SetWriteDeadline(time.Now().Add(maxStall)) // fails only as the next write does
 	x, err := ex.plan(r.Context(), req, to)
 	if err != nil {
 		return err
 	}
+
 	h := w.Header()
 	h.Set("Content-Type", "application/zip")
 	h.Set("Content-Disposition", mime.FormatMediaType("attachment", map[string]string{"filename": x.fileName}))
@@ -43,6 +45,7 @@ func (ex *Exporter) Send(w http.ResponseWriter, r *http.Request, req Request, to
 	if r.Method == http.MethodHead {
 		return nil
 	}
+
 	_, _ = out.Write(nil) // sends the header, so that a browser shows the download; the next write fails too
 	if err := x.write(r.Context(), out); err != nil {
 		ex.Logger.Info("an export was interrupted", "user", req.User, "room", req.Room, "err", err)

@@ -56,6 +56,7 @@ func (ex *Exporter) plan(ctx context.Context, req Request, to Recipient) (x *exp
 	if (req.User == "") == (req.Room == "") {
 		return nil, errors.New("want either user or room")
 	}
+
 	ctx, cancel := progress.WithTimeout(ctx, homeTimeout+usersTimeout+planTimeout)
 	defer cancel()
 	switch {
@@ -69,6 +70,7 @@ func (ex *Exporter) plan(ctx context.Context, req Request, to Recipient) (x *exp
 	if err != nil {
 		return nil, err
 	}
+
 	x = &export{Exporter: ex, to: to}
 	x.manifest = archive.Manifest{Created: ex.sources.Now().UTC().Truncate(time.Second), Region: ex.RegionName}
 	if req.User != "" {
@@ -91,6 +93,7 @@ func (x *export) planUser(ctx context.Context, user string) error {
 		x.manifest.LeaveOutf("Direct messages, and private rooms that %s isn't a member of, are left out, "+
 			"because administrators can't read them. The user or an operator can export them.", x.to.User)
 	}
+
 	found, _ := x.findReplicas(ctx, replicasRequest{Authors: x.authors})
 	for _, replicas := range found {
 		if !x.to.mayRead(replicas) {
@@ -113,6 +116,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 	if err != nil {
 		return err
 	}
+
 	found, unreachable := x.findReplicas(ctx, replicasRequest{Room: conv.String()})
 	switch {
 	case len(found) == 0 && len(unreachable) > 0:
@@ -123,6 +127,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 		return problem.Errorf(wire.CodeForbidden,
 			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")
 	}
+
 	best := found[0][0]
 	x.conversations, x.manifest.Room = found, best.ID
 	x.fileName = archive.FileName(best.Title(), x.manifest.Created)
@@ -149,9 +154,11 @@ func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [
 			byID[r.ID] = append(byID[r.ID], r)
 		}
 	}
+
 	maps.DeleteFunc(byID, func(_ string, replicas []replica) bool {
 		return slices.ContainsFunc(replicas, func(r replica) bool { return r.IsDeleted })
 	})
+
 	for _, replicas := range byID {
 		slices.SortStableFunc(replicas, func(a, b replica) int { return x.rank(a) - x.rank(b) })
 		found = append(found, replicas)

@@ -64,6 +64,7 @@ func (ex *Exporter) replicasHere(ctx context.Context, req replicasRequest) (list
 	if err != nil {
 		return list, err
 	}
+
 	for _, conv := range convs {
 		v, err := ex.Conversation(ctx, conv)
 		switch {
@@ -88,6 +89,7 @@ func (ex *Exporter) selectConversations(ctx context.Context, req replicasRequest
 		conv, err := problem.ParseRoom(req.Room)
 		return []event.Conv{conv}, err
 	}
+
 	for _, sh := range ex.Region.Shards() {
 		for _, author := range req.Authors {
 			joined, err := joinedConversations(ctx, sh, author)
@@ -109,6 +111,7 @@ func joinedConversations(ctx context.Context, sh shard.Shard, user string) (all 
 		if err != nil || len(page) == 0 {
 			return all, err
 		}
+
 		after = page[len(page)-1] // which may only mark where the scan has stopped
 		last, err := sh.ConversationSnapshot(ctx, after)
 		if err != nil {
@@ -136,12 +139,14 @@ func (ex *Exporter) describeReplica(ctx context.Context, v *state.View, req repl
 	for _, m := range v.DirectMembers {
 		r.Members = append(r.Members, archive.Member{User: m.User, Role: m.Role})
 	}
+
 	sh := ex.Region.ShardOf(v.ID)
 	if v.Kind == event.ConvDM && len(req.Authors) > 0 {
 		own, err := sh.View(ctx, v.ID, req.Authors[0])
 		r.Blocked = own != nil && own.HasBlocked
 		return r, err
 	}
+
 	if r.IsOpen || req.Recipient == "" {
 		return r, nil
 	}
@@ -240,14 +245,17 @@ func (ex *Exporter) latestTexts(ctx context.Context, conv event.Conv, page *hist
 			q.Messages = append(q.Messages, e.ID())
 		}
 	}
+
 	texts := make(map[event.ID]string, len(q.Messages))
 	if len(q.Messages) == 0 {
 		return texts, nil
 	}
+
 	latest, err := ex.Region.History.Page(ctx, conv, q)
 	for _, e := range latest.Events {
 		texts[e.ID()] = e.Text
 	}
+
 	if n := len(latest.Events); latest.More && n > 0 {
 		last := slices.IndexFunc(page.Events, func(e *event.Event) bool { return e.ID() == latest.Events[n-1].ID() })
 		page.Events, page.More = page.Events[:last+1], true
