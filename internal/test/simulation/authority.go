@@ -105,6 +105,7 @@ func newAuthority(h *history) *authority {
 		}
 		a.firm[d] = a.stands(d) // stands depends only on the results for earlier decisions
 	}
+
 	// A later attempt can contest a decision, so the pass above was too optimistic. Further passes only ever change a
 	// result from true to false.
 	for isChanged := true; isChanged; {
@@ -115,6 +116,7 @@ func newAuthority(h *history) *authority {
 			}
 		}
 	}
+
 	return a
 }
 
@@ -161,6 +163,7 @@ func (a *authority) isVoid(d *decision, knows knowledge) bool {
 		if !n.isCertain {
 			return false
 		}
+
 		grants, voidGrants := 0, 0
 		for _, x := range a.attempts[n.fact] {
 			switch {
@@ -173,6 +176,7 @@ func (a *authority) isVoid(d *decision, knows knowledge) bool {
 				}
 			}
 		}
+
 		allAreVoid := (grants > 0 || n.fact.kind == isOwner) && grants == voidGrants
 		return allAreVoid && !n.fact.kind.holdsAtFirst() && !a.mayBeInherited(n.fact, d, knows)
 	})
@@ -185,11 +189,13 @@ func (a *authority) mayBeInherited(right fact, by *decision, knows knowledge) bo
 	if right.kind != isOwner {
 		return false
 	}
+
 	isCreation := func(d *decision) bool { return d.step.Verb == "create" && d.room == right.room }
 	i := slices.IndexFunc(a.decisions, isCreation)
 	if i < 0 || !a.decisions[i].isSafe() {
 		return true
 	}
+
 	creator := a.decisions[i].step.Actor
 	against := slices.Concat(a.attempts[owner(right.room, creator)], a.attempts[active(creator)])
 	return slices.ContainsFunc(against, func(x attempt) bool {
@@ -230,6 +236,7 @@ func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
 			valid = append(valid, x)
 		}
 	}
+
 	mayBeInherited := a.mayBeInherited(f, nil, knows)
 	for _, x := range slices.Backward(valid) {
 		if v, ok := a.prevails(x, valid); ok && knows(x.decision) && (v.value == yes || !mayBeInherited) {
@@ -237,6 +244,7 @@ func (a *authority) expect(f fact, knows knowledge) (verdict, bool) {
 			return v, true
 		}
 	}
+
 	initial := valueOf(f.kind.holdsAtFirst())
 	isUntouched := !slices.ContainsFunc(valid, func(x attempt) bool { return x.value != initial })
 	hasInitial := f.kind.isRight() || f.kind.isFlag()

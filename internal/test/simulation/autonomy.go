@@ -14,6 +14,7 @@ import (
 // come in the middle of those. It has its own random source.
 func (d *drawer) drawEarlyChecks(seed uint64) {
 	d.rand = rand.New(rand.NewPCG(seed, 8)) //nolint:gosec // as in Draw
+
 	var steps []Step
 	isFaulty := false
 	for _, step := range d.s.Steps {
@@ -28,6 +29,7 @@ func (d *drawer) drawEarlyChecks(seed uint64) {
 		}
 		steps = append(steps, step)
 	}
+
 	d.s.Steps = steps
 }
 

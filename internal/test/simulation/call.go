@@ -79,6 +79,7 @@ func (c *call) asUser(request func(*client.Client) error) error {
 	if c.isSketch() {
 		return nil
 	}
+
 	user := c.session(c.actor(), c.step.Region)
 	ctx, cancel := context.WithTimeout(c.ctx, connectTimeout)
 	defer cancel()
@@ -86,6 +87,7 @@ func (c *call) asUser(request func(*client.Client) error) error {
 	if err != nil {
 		return fmt.Errorf("%w: no connection", errNotSent)
 	}
+
 	if err := request(user.Client); err != nil {
 		return err
 	}
@@ -149,6 +151,7 @@ func (r *run) request(ctx context.Context, method, url string, header http.Heade
 	if body != nil {
 		content, _ = json.Marshal(body) // body contains only strings, numbers and booleans
 	}
+
 	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(content))
 	if err != nil {
 		return err
@@ -157,11 +160,13 @@ func (r *run) request(ctx context.Context, method, url string, header http.Heade
 		request.Header = header
 	}
 	request.Header.Set("Content-Type", "application/json")
+
 	answer, err := r.world.HTTP.Do(request)
 	if err != nil {
 		return err
 	}
 	defer answer.Body.Close()
+
 	content, err = io.ReadAll(answer.Body)
 	switch {
 	case err != nil:
@@ -182,6 +187,7 @@ func outcomeOf(err error) outcome {
 	)
 	refusals := []string{wire.CodeForbidden, wire.CodeNotFound, wire.CodeBadRequest, wire.CodeUnauthenticated}
 	statuses := []int{http.StatusForbidden, http.StatusNotFound, http.StatusUnauthorized}
+
 	switch {
 	case err == nil:
 		return acknowledged

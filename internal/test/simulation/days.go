@@ -37,16 +37,19 @@ func passDays(c *call) error {
 	for _, region := range c.world.Regions {
 		region.Stop()
 	}
+
 	morning := make(chan struct{})
 	c.mu.Lock()
 	c.morning = morning
 	c.mu.Unlock()
 	c.wait(passingDays)
 	close(morning)
+
 	for _, region := range c.world.Regions {
 		c.startRegion(region)
 	}
 	c.wait(chores)
+
 	c.collectAnswers()
 	c.noteExpiries()
 	for _, region := range c.world.Regions {
@@ -123,6 +126,7 @@ func (r *run) hasDroppedUnreadRows(ctx context.Context, region *worldtest.Region
 			dropped = meta.GetCompacted()
 			return err
 		})
+
 		for _, other := range r.world.Regions {
 			p, err := other.Node().Region().Shards()[i].LinkPosition(ctx, region.Name)
 			if other != region && err == nil && p.GetRow() < dropped {

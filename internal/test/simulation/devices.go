@@ -109,10 +109,12 @@ func changePassword(c *call) error {
 	if err := c.overHTTP(http.MethodPost, "/v1/account/proof", d.token, old, &proof); err != nil {
 		return fmt.Errorf("%w: prove: %w", errNotSent, err)
 	}
+
 	c.scope = everywhere
 	c.uses(active(d.user), signedIn(c.arg(0)))
 	c.signsOutAll(d.user)
 	c.effects = slices.DeleteFunc(c.effects, func(e effect) bool { return e.fact == signedIn(c.arg(0)) })
+
 	header := bearer(d.token)
 	header.Set("Parley-Proof", proof.Proof)
 	err := c.overHTTPWith(http.MethodPut, "/v1/account/password", header, object{"password": password}, nil)
@@ -120,6 +122,7 @@ func changePassword(c *call) error {
 		c.passwords[d.user] = password
 		c.passwordChanges[d.user] = cmp.Or(c.passwordChanges[d.user], c.decision)
 	}
+
 	return err
 }
 

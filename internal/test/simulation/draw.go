@@ -23,9 +23,11 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.s.Comment, d.s.HasDatabase = []string{fmt.Sprint("seed ", seed)}, hasDatabase
 	d.sketch, d.taste = newSketch(d.s, d.homes), d.drawTaste()
 	d.drawVerbs()
+
 	if d.has("take-name") {
 		d.addFault("registration-only", oneOf(d, "on", "on", "off"))
 	}
+
 	most := oneOf(d, 6, 9, 12, 20) // max requests after a fault; checks are most conclusive for short episodes
 	for i := range 2 + d.rand.IntN(1+30/most) {
 		if i == 0 || d.chance(80) {
@@ -33,6 +35,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 		}
 		d.drawEpisode(most)
 	}
+
 	d.drawSequels()
 	d.drawNarrowLinks(seed)
 	d.drawPinnedRoom(seed)
@@ -110,21 +113,25 @@ func (d *drawer) drawWorld() {
 	if d.chance(6) { // three-voter regions cost several times as much to run
 		d.s.Regions, d.s.Voters = d.s.Regions[:3], 3
 	}
+
 	regions, withStandby := d.s.Regions, oneOf(d, 0, 40, 100, 100)
 	for i, region := range regions {
 		if d.chance(withStandby) {
 			d.s.Standbys[region] = regions[(i+1+d.rand.IntN(len(regions)-1))%len(regions)]
 		}
 	}
+
 	if d.chance(45) {
 		d.s.Zone = regions[:2]
 	}
+
 	lowered := oneOf(d, 0, 30, 70)
 	for _, name := range slices.Sorted(maps.Keys(knob.All)) {
 		if d.chance(lowered) {
 			d.s.Limits[name] = oneOf[int32](d, 1, 2, 3, 8)
 		}
 	}
+
 	d.homes = make(map[string]string)
 	for i, name := range []string{"ann", "ben", "cid", "dan", "eve", "fay"}[:oneOf(d, 3, 4, 5, 5, 6)] {
 		d.homes[name], d.users = regions[i%2], append(d.users, name)
@@ -145,6 +152,7 @@ func (d *drawer) drawVerbs() {
 		topics = append(topics, d.some(1, topicNetwork, topicNetwork, topicNetwork, topicNetwork, topicNetwork,
 			topicRestarts, topicClocks, topicRecovery)...)
 	}
+
 	for _, name := range append(d.verbsOf(append(topics, topicTalk)), "say") { // "say" needs only drawCast's setup
 		if v := findVerb(name); v.by != byNobody || v.topic == topicNames {
 			d.requests = append(d.requests, name)
@@ -152,6 +160,7 @@ func (d *drawer) drawVerbs() {
 			d.faults = append(d.faults, name)
 		}
 	}
+
 	if d.s.HasDatabase {
 		d.faults = append(d.faults, "recover", "recover")
 	}
@@ -193,6 +202,7 @@ func (d *drawer) drawCast() {
 	for range oneOf(d, 1, 1, 2, 2, 3) {
 		d.add("add")
 	}
+
 	for range 2 {
 		if d.needs(byOwner, argOwner) && d.chance(50) {
 			d.add("make-owner")
@@ -204,6 +214,7 @@ func (d *drawer) drawCast() {
 			d.add("say")
 		}
 	}
+
 	if d.has("accept") || d.has("uninvite") {
 		d.add("invite")
 	}
@@ -211,6 +222,7 @@ func (d *drawer) drawCast() {
 		d.add("register")
 		d.add("sign-in")
 	}
+
 	d.isCasting, d.episode = false, nil
 	d.addRequests(0, 2)
 	if d.chance(95) {
@@ -226,16 +238,19 @@ func (d *drawer) drawEpisode(most int) {
 				d.add("wait")
 			}
 		}
+
 		d.addRequests(most/2, most)
 		d.addUnused()
 		for range 2 { // people keep talking, which shows who receives what
 			d.addOneOf("say")
 		}
 	}
+
 	if len(d.faults) > 0 {
 		d.add("repair")
 	}
 	d.broken, d.episode = nil, d.episode[max(0, len(d.episode)-2):]
+
 	if d.chance(85) {
 		d.add("settle")
 	}
@@ -325,6 +340,7 @@ func (d *drawer) draft(name string) *stepDraft {
 	if d.chance(75) {
 		s.cause = oneOf(d, d.episode...)
 	}
+
 	for _, kind := range v.args {
 		s.Args = append(s.Args, s.drawArgument(kind))
 	}
@@ -332,12 +348,14 @@ func (d *drawer) draft(name string) *stepDraft {
 	if slices.Contains(s.Args, "") || (s.Actor == "" && v.by != byNobody) {
 		return nil
 	}
+
 	if s.Actor != "" {
 		s.Region = d.entryOf(s.Actor)
 		if v.by == byAdministrator && d.chance(50) {
 			s.Region = d.entryOf(operator) // any region accepts an administrator's commands
 		}
 	}
+
 	s.plan = d.sketch.try(s.Step)
 	return s
 }

@@ -75,9 +75,11 @@ func (s *stepDraft) drawArgument(kind argument) string {
 	case argClockStep: // nodes ignore a step of over 500 ms for a while, so only small ones reach the stamps at once
 		return oneOf(s.drawer, "-2h", "-20s", "-400ms", "400ms", "20s", "5m", "2h")
 	}
+
 	if prefix, isNew := namePrefixes[kind]; isNew {
 		return s.newName(prefix)
 	}
+
 	choices := kind.choices()
 	if s.s.Zone == nil {
 		choices = slices.DeleteFunc(choices, func(word string) bool { return word == "pinned" })
@@ -150,6 +152,7 @@ func (s *stepDraft) drawActor(role actor) string {
 	case s.isCasting && role == byAccount:
 		return s.accounts[len(s.accounts)-1]
 	}
+
 	switch role {
 	case byUser:
 		return other(s.users)
@@ -193,9 +196,11 @@ func (s *stepDraft) remember(v *verb) {
 		s.conv.members = append(s.conv.members, s.Actor) // they join, if the step has a room
 	default:
 	}
+
 	for i, kind := range v.args {
 		s.rememberArgument(kind, s.Args[i])
 	}
+
 	if v.by == byNobody {
 		for _, name := range s.Args {
 			if region, _, _ := strings.Cut(name, "-"); slices.Contains(s.s.Regions, region) { // name may also be a node

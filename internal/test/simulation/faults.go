@@ -145,12 +145,14 @@ func (r *run) beginInterruption(v *verb) (finish func()) {
 	if i == nil {
 		return func() {}
 	}
+
 	timer := time.AfterFunc(i.after, func() { _ = r.world.WAN.Isolate(i.region) }) // the region exists
 	finish = func() {
 		timer.Stop()
 		r.faults.interruption = nil
 		r.isolate(i.region)
 	}
+
 	if v.by == byNobody {
 		finish()
 		return func() {}

@@ -13,10 +13,12 @@ func openGroup(c *call) error {
 	if c.convName(id) != "" || first == second || first == c.actor() || second == c.actor() {
 		return errNotSent
 	}
+
 	c.convs[name] = &conversation{id: id, isDirect: true}
 	c.in(name)
 	c.uses(active(c.actor()))
 	c.sets(yes, member(name, c.actor()), member(name, first), member(name, second))
+
 	f := wire.Create{Kind: event.ConvGroup, Members: []string{first, second}}
 	return c.asUser(func(u *client.Client) error {
 		_, err := u.Create(c.ctx, f)

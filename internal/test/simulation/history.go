@@ -134,6 +134,7 @@ func (h *history) cannotHaveSeen(b, a *decision) bool {
 	if a.outcome != acknowledged || b.outcome != acknowledged {
 		return false // it may have been forwarded anywhere
 	}
+
 	informed := []string{a.step.Region}
 	for _, groups := range h.sides[a.start : b.end+1] {
 		for _, group := range groups {
@@ -142,6 +143,7 @@ func (h *history) cannotHaveSeen(b, a *decision) bool {
 			}
 		}
 	}
+
 	return !slices.Contains(informed, b.step.Region)
 }
 

@@ -70,9 +70,11 @@ func loseRegion(c *call) error {
 	if standby == "" || c.faults.held[lost] {
 		return errNotSent
 	}
+
 	c.faults.hasFailedOver = true
 	before := c.recordScreens(func(u User) bool { return u.Home == lost })
 	c.world.Region(lost).Crash()
+
 	if before != nil {
 		c.wait(config.Defaults().StandbyAfter)
 		for i := range before.users {
@@ -89,16 +91,19 @@ const standbyCountAge = 10 * time.Second
 // invisibly makes a change that users must not notice.
 func (c *call) invisibly(change func(context.Context) error) error {
 	before := c.recordScreens(func(User) bool { return true })
+
 	ctx, cancel := context.WithTimeout(c.t.Context(), requestTimeout)
 	defer cancel()
 	err := change(ctx)
 	if len(c.standbys) > 0 {
 		c.wait(standbyCountAge)
 	}
+
 	if err != nil {
 		c.faults.mayBeMoving = true
 		return err
 	}
+
 	if before != nil && c.settle() == nil {
 		c.compareWith(before)
 	}
@@ -150,6 +155,7 @@ func (r *run) settleWithNewcomers() error {
 	if err := r.settle(); err != nil || r.checkWelcomed(ctx) == nil {
 		return err
 	}
+
 	deadline := time.Now().Add(welcomeTimeout)
 	for {
 		err := worldtest.Poll(ctx, r.checkWelcomed)
@@ -173,6 +179,7 @@ func (r *run) checkWelcomed(ctx context.Context) error {
 		waiting = append(waiting, newcomers...)
 		return err
 	}
+
 	for _, region := range r.world.Regions {
 		for _, n := range region.RunningNodes() {
 			for _, sh := range n.Region().Shards() {
@@ -180,6 +187,7 @@ func (r *run) checkWelcomed(ctx context.Context) error {
 			}
 		}
 	}
+
 	if len(waiting) > 0 {
 		return fmt.Errorf("%s has yet to join the default rooms", waiting[0].GetUser())
 	}

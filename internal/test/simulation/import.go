@@ -18,19 +18,23 @@ func importRoom(c *call) (err error) {
 		c.declareImport()
 		return nil
 	}
+
 	user, region := c.actor(), c.world.Region(c.step.Region)
 	if !region.IsRunning() {
 		return errNotSent
 	}
+
 	im, err := region.Admin().BeginImport(c.ctx, admin.ImportRequest{Source: "simulation"})
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNotSent, err)
 	}
 	defer func() { im.End(err) }()
+
 	found, err := im.FindUsers(c.ctx, []importer.User{{Source: "simulation:" + user, Name: user}})
 	if err != nil || found[0].ByName.Home == "" {
 		return errNotSent
 	}
+
 	p, title := c.declareImport()
 	id, home := p.frame.Conv, found[0].ByName.Home
 	lastYear := time.Now().AddDate(-1, 0, 0).UnixMilli()
@@ -47,6 +51,7 @@ func importRoom(c *call) (err error) {
 	if err != nil {
 		return err
 	}
+
 	_ = c.asUser(func(u *client.Client) error { // later steps need the message's ID to refer to it
 		page, err := u.History(c.ctx, wire.History{Conv: id, Limit: wire.MaxPage})
 		for i := 0; err == nil && i < len(page.Events); i++ {
@@ -56,6 +61,7 @@ func importRoom(c *call) (err error) {
 		}
 		return err
 	})
+
 	c.servedBy = home
 	return nil
 }

@@ -49,6 +49,7 @@ func (a *audit) checkReplicasExist(c *copies) {
 				if region == "" || a.isRemoved(region) || !a.mayStore(region, c.conversation) {
 					continue
 				}
+
 				there := c.in(region)
 				switch {
 				case there == nil || !there.NeedsReplica:
@@ -81,11 +82,13 @@ func (a *audit) checkReplicasAreCurrent(c *copies) {
 				w.sees(p.fact(isPinned, ""), valueOf(slices.Contains(s.pins, p.id)))
 			}
 		}
+
 		for _, mark := range s.snapshot.GetReadMarks() {
 			if a.isUser(mark.GetUser()) && s.hasMember(mark.GetUser()) {
 				a.seesReadMark(w, c.name, mark.GetUser(), logpb.ToCursor(mark.GetUpto()))
 			}
 		}
+
 		if c.isDirect {
 			continue
 		}
@@ -93,6 +96,7 @@ func (a *audit) checkReplicasAreCurrent(c *copies) {
 		for _, m := range s.members {
 			roles[m.User] = m.Role
 		}
+
 		a.seesMembers(w, c.name, roles)
 		for _, u := range a.users {
 			w.sees(unbanned(c.name, u.Name), valueOf(!s.isBanned(u.Name)))
@@ -108,6 +112,7 @@ func (a *audit) checkLatestEvents(c *copies) {
 		if !s.isComplete() {
 			continue
 		}
+
 		isSuperseded := make(map[string]bool)
 		for _, e := range slices.Backward(s.events) {
 			for subject, holds := range s.claimsOf(e, len(a.recoveries) > 0) {
@@ -250,6 +255,7 @@ func (a *audit) checkFormerReplicas(c *copies) {
 		if c.isDeleted() && !s.Settings.IsDeleted() {
 			a.breaks(deletedForGood, "a deleted room is stored", c, s.region, "")
 		}
+
 		for _, p := range a.postsIn(c.name) {
 			if s.Settings.IsDeleted() && a.storesContent(s.region, p) {
 				a.breaks(deletedForGood, "a deleted room has a message", c, s.region, fmt.Sprintf("has %q", p.step))
@@ -262,6 +268,7 @@ func (a *audit) checkFormerReplicas(c *copies) {
 				}
 			}
 		}
+
 		for _, m := range s.members {
 			if !s.NeedsReplica && s.isOpen() && a.hasLeft(c, m.User) {
 				a.breaks(restrictionsWin, "a former replica misses a leave", c, s.region, "has "+m.User)

@@ -129,6 +129,7 @@ func (r *run) observeThreads(ctx context.Context, u reader, conv string) error {
 		if f.room != conv || r.mayLack(root) || root.id.IsZero() {
 			continue
 		}
+
 		if threads[root] == nil {
 			thread, err := u.Thread(ctx, root.frame.Conv, root.id)
 			if err != nil {
@@ -136,6 +137,7 @@ func (r *run) observeThreads(ctx context.Context, u reader, conv string) error {
 			}
 			threads[root] = thread
 		}
+
 		if f.kind == follows {
 			u.sees(f, valueOf(threads[root].Following))
 		} else {

@@ -166,10 +166,12 @@ func overreach(c *call) error {
 	if c.isSketch() {
 		return nil
 	}
+
 	token, err := auth.Issue(c.world.ParticipantKey, c.actor(), "", time.Now().Add(time.Hour))
 	if err != nil || p.id.IsZero() || p.step.Actor == c.actor() {
 		return errNotSent
 	}
+
 	path := fmt.Sprintf("/v1/conversations/%s/messages/%s", p.frame.Conv, p.id)
 	err = c.overHTTP(http.MethodDelete, path, token, nil, nil)
 	if err == nil {
@@ -200,17 +202,20 @@ func (c *call) post(conv string, source *post, f wire.Send) error {
 	if c.posts[f.Key] != nil {
 		return errNotSent
 	}
+
 	f.Conv = c.in(conv).id
 	p := &post{decision: c.decision, frame: f, source: source, answers: make(chan answer, 1)}
 	p.mayLackFile = source != nil && source.mayLackFile
 	c.posts[f.Key] = p
 	c.sets(postIntact, p.fact(postState, ""))
+
 	if c.isSketch() {
 		return nil
 	}
 	if err := c.session(c.actor(), c.step.Region).post(f, p.answers); err != nil {
 		return err
 	}
+
 	ctx, cancel := context.WithTimeout(c.ctx, connectTimeout)
 	defer cancel()
 	select {

@@ -33,6 +33,7 @@ var nameVerbs = []verb{
 func takeName(c *call) (err error) {
 	c.scope = everywhere
 	h := holder{decision: c.decision, name: c.arg(0), isAccount: c.arg(1) == "password"}
+
 	if h.isAccount {
 		var session struct{ Token string }
 		body := object{"user": h.name, "password": passwordFor(c.actor()), "token": true}
@@ -42,6 +43,7 @@ func takeName(c *call) (err error) {
 		h.token = c.world.Token(h.name, c.step.Region)
 		err = c.overHTTP(http.MethodGet, "/v1/conversations", h.token, nil, nil)
 	}
+
 	if err == nil {
 		c.holders = append(c.holders, h)
 	}
@@ -55,6 +57,7 @@ func (r *run) checkNames(ctx context.Context) (all []Violation) {
 		url := r.world.Regions[0].URL() + "/v1/conversations"
 		return r.request(ctx, http.MethodGet, url, bearer(h.token), nil, nil) == nil
 	}
+
 	for i, second := range r.holders {
 		for _, first := range r.holders[:i] {
 			var what string
@@ -71,6 +74,7 @@ func (r *run) checkNames(ctx context.Context) (all []Violation) {
 					what = "an account and a token"
 				}
 			}
+
 			if what != "" {
 				detail := fmt.Sprintf("%q and %q have both succeeded", first.step, second.step)
 				all = append(all, Violation{Promise: oneName, Case: what, Detail: detail})

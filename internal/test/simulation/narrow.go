@@ -15,6 +15,7 @@ func (d *drawer) drawNarrowLinks(seed uint64) {
 	if !own.chance(15) {
 		return
 	}
+
 	var steps []Step
 	isNarrow := false
 	for _, step := range d.s.Steps {
@@ -25,12 +26,14 @@ func (d *drawer) drawNarrowLinks(seed uint64) {
 		if step.Verb != "settle" && step.Verb != "repair" {
 			continue
 		}
+
 		isNarrow = step.Verb == "settle" && own.chance(50)
 		if isNarrow {
 			home := oneOf(own, d.s.Users...).Home
 			steps = append(steps, Step{Verb: "narrow", Args: []string{home, oneOf(own, argKbit.choices()...)}})
 		}
 	}
+
 	if isNarrow {
 		steps = append(steps, Step{Verb: "repair"})
 	}

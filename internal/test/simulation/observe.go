@@ -57,10 +57,12 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 	if err := errors.Join(usersErr, adminsErr, roomsErr, teamErr); err != nil {
 		return err
 	}
+
 	w.sees(fact{kind: teamName}, team.Name)
 	if unreachable := slices.Concat(users.Unreachable, rooms.Unreachable); len(unreachable) > 0 {
 		return fmt.Errorf("unreachable: %v", unreachable)
 	}
+
 	for _, u := range users.Users {
 		w.sees(homeOf(u.User), u.Home)
 		w.sees(botOf(u.User), valueOf(u.Bots > 0))
@@ -68,12 +70,14 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 		w.sees(active(u.User), valueOf(!u.Deactivated))
 		w.sees(administrator(u.User), valueOf(slices.Contains(admins.Users, u.User)))
 	}
+
 	errs := []error{r.observeReports(ctx, w, region), r.observeFootholds(ctx, w, region.URL())}
 	for name, conv := range r.convs {
 		if !conv.isDirect && r.mayStore(region.Name, conv) {
 			errs = append(errs, r.observeRoom(ctx, w, api, name, rooms.Rooms))
 		}
 	}
+
 	for name, d := range r.devices {
 		err := r.usesToken(d.token)(ctx, region.URL())
 		w.sees(signedIn(name), valueOf(err == nil))
@@ -91,6 +95,7 @@ func (r *run) observeReports(ctx context.Context, w witness, region *worldtest.R
 	if err := r.request(ctx, http.MethodPost, region.Admin().URL+"/reports", nil, object{}, &open); err != nil {
 		return err
 	}
+
 	for name, conv := range r.convs {
 		var about []string
 		for _, x := range open.Reports {
@@ -136,14 +141,17 @@ func (r *run) observeRoom(ctx context.Context, w witness, api *admin.Client, nam
 		for _, m := range members.Members {
 			roles[m.User] = m.Role
 		}
+
 		for _, u := range r.users {
 			isBanned := slices.ContainsFunc(bans.Bans, func(b admin.Ban) bool { return b.User == u.Name })
 			w.sees(unbanned(name, u.Name), valueOf(!isBanned))
 		}
+
 		room := listed[i]
 		w.seesSettings(name, room.Name, room.Public, room.Archived, room.Announcement)
 		w.sees(fact{kind: isDefault, room: name}, valueOf(room.Default))
 	}
+
 	r.seesMembers(w, name, roles)
 	return nil
 }

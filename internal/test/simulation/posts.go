@@ -82,12 +82,14 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 	case len(p.frame.Files) == 0:
 		return postIntact, nil
 	}
+
 	var content []byte
 	file, err := u.Download(ctx, p.frame.Conv, copies[0].Files[0].ID)
 	if err == nil {
 		defer file.Close()
 		content, err = io.ReadAll(file)
 	}
+
 	switch {
 	case errors.As(err, new(*client.FileError)):
 		return postWithoutFile, nil
@@ -101,6 +103,7 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 func (r *run) checkPost(p *post, witness, state string) []Violation {
 	mustBeGone, mayBeGone := r.isGone(p)
 	r.noteIf(mustBeGone, stakeDeleted)
+
 	v := Violation{Promise: exactlyOnce, Case: state, Detail: fmt.Sprintf("%s sees %q as %s", witness, p.step, state)}
 	switch {
 	case state == postDoubled || state == postAltered:
@@ -143,11 +146,13 @@ func (r *run) checkDeliveries(a *authority) {
 			isUnaware := func(repeat *decision) bool { return repeat.outcome != refused && !r.hasSeen(repeat, d) }
 			return p.outcome == acknowledged && r.hasSeen(p.decision, d) && !slices.ContainsFunc(p.repeats, isUnaware)
 		}
+
 		for at, session := range r.sessions {
 			v, isCertain := a.expect(member(p.room, at.Name), knows)
 			isExcluded := isCertain && v.value == no && p.outcome == acknowledged
 			r.noteIf(isExcluded && v.because != nil, stakeExcluded)
 			r.noteIf(isExcluded && v.despite == voidDecision, stakeEvicted)
+
 			revealsPost := func(e *event.Event) bool {
 				hasSameText := p.frame.Key == "" && p.content != "" && e.Text == p.content
 				return hasSameText || (p.is(e) && e.HasContent())

@@ -148,6 +148,7 @@ func (r *run) checkStatus(ctx context.Context) (all []Violation) {
 		if err != nil {
 			all = append(all, Violation{Promise: workFinishes, Case: "request fails", Detail: err.Error()})
 		}
+
 		s.Differences = slices.DeleteFunc(s.Differences, func(d admin.Difference) bool {
 			return d.Setting == "auth.accounts.registration_only" // a run changes it behind the configuration's back
 		})
@@ -171,6 +172,7 @@ func (r *run) checkQuiet(ctx context.Context) error {
 		return r.accepted
 	}
 	before := count()
+
 	if r.faults.mayBeMoving {
 		if err := r.endInterruptedMoves(ctx); err != nil {
 			return fmt.Errorf("end interrupted moves: %w", err)
@@ -181,9 +183,11 @@ func (r *run) checkQuiet(ctx context.Context) error {
 			return fmt.Errorf("%s: %w", region.Name, err)
 		}
 	}
+
 	if err := r.world.CheckLinks(ctx); err != nil {
 		return err
 	}
+
 	r.wait(4*r.scenario.Delay + 500*time.Millisecond) // read marks wait that long to be written together
 	if err := r.world.CheckLinks(ctx); err != nil {
 		return err
@@ -203,6 +207,7 @@ func (r *run) checkDeletionsAreFinal(ctx context.Context, region *worldtest.Regi
 	isPending := func(x *logpb.RoomSettings) bool {
 		return x.IsHidden() && !slices.ContainsFunc(x.GetLatest(), isOrphaned)
 	}
+
 	for _, sh := range region.Node().Region().Shards() {
 		for start, more := []byte(nil), true; more; more = len(start) > 0 {
 			items, next, err := sh.Reconcile(ctx, region.Name, start)
@@ -227,11 +232,13 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	if err != nil {
 		return err
 	}
+
 	for _, f := range s.Failovers {
 		if f.Active && !f.Held {
 			return fmt.Errorf("it still serves the users of %s", f.Region)
 		}
 	}
+
 	if p := s.Standby; p != nil && (p.Why != "" || p.Prepared < p.Users) {
 		return fmt.Errorf("its standby has %d of %d users %s", p.Prepared, p.Users, p.Why)
 	}
@@ -240,9 +247,11 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 			return err
 		}
 	}
+
 	if s.SignUp != nil && s.SignUp.Waiting != "" {
 		return fmt.Errorf("a change of sign-up is waiting: %s", s.SignUp.Waiting)
 	}
+
 	for _, shard := range s.Shards {
 		if b := shard.Backlog; b != nil && (b.Rows > 0 || b.Why != "") {
 			return fmt.Errorf("the database lacks %d rows of shard %d %s", b.Rows, shard.Number, b.Why)

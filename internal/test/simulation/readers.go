@@ -33,8 +33,10 @@ func (r *run) observeUser(ctx context.Context, o observations, user User, isForS
 		mayLackThreads: slices.Contains(r.unprepared, user.Name) || r.mayBeErased(user.Name),
 	}
 	defer u.Close()
+
 	ctx, cancel := context.WithTimeout(ctx, worldtest.Patience) // rate limits can make it slow
 	defer cancel()
+
 	convs, err := r.observeConversations(ctx, u)
 	if err == nil {
 		err = errors.Join(r.observePeople(ctx, u), r.observeSettings(ctx, u), r.observeLists(ctx, u, convs))
@@ -62,15 +64,18 @@ func (r *run) observeConversations(ctx context.Context, u reader) (all []summari
 	if err != nil {
 		return nil, fmt.Errorf("list conversations: %w", err)
 	}
+
 	for name, conv := range r.convs {
 		if r.hides(u, conv.id) {
 			continue
 		}
+
 		i := slices.IndexFunc(list.Conversations, func(c *wire.Conversation) bool { return c.ID == conv.id })
 		u.sees(member(name, u.Name), valueOf(i >= 0))
 		if i < 0 {
 			continue
 		}
+
 		c := summarized{Conversation: list.Conversations[i], name: name}
 		if c.events, err = u.ReadAll(ctx, c.ID); err == nil {
 			err = r.observeConversation(ctx, u, c)
@@ -91,6 +96,7 @@ func (r *run) observeConversation(ctx context.Context, u reader, c summarized) e
 	if err != nil {
 		return err
 	}
+
 	if !r.convs[c.name].isDirect {
 		roles := make(map[string]string)
 		for _, m := range members.Members {
@@ -100,6 +106,7 @@ func (r *run) observeConversation(ctx context.Context, u reader, c summarized) e
 		u.seesSettings(c.name, c.Name, c.Public, c.Archived, c.Announcement)
 		u.sees(fact{kind: roomTopic, room: c.name}, c.Topic)
 	}
+
 	u.sees(fact{kind: retentionDays, room: c.name}, fmt.Sprint(c.RetentionDays))
 	u.sees(fact{kind: hasBlocked, room: c.name, name: u.Name}, valueOf(c.Blocked))
 	r.seesReadMark(u.witness, c.name, u.Name, c.Read)
@@ -155,15 +162,18 @@ func (r *run) observePeople(ctx context.Context, u reader) error {
 	for _, other := range r.users {
 		names, sets.Sets = append(names, other.Name), append(sets.Sets, wire.RecordQuery{User: other.Name})
 	}
+
 	profiles, profilesErr := u.Profiles(ctx, names...)
 	records, recordsErr := u.Records(ctx, sets)
 	if err := errors.Join(profilesErr, recordsErr); err != nil {
 		return err
 	}
+
 	for _, p := range profiles {
 		u.sees(fact{kind: displayName, name: p.User}, p.Name)
 		u.sees(fact{kind: userStatus, name: p.User}, p.Status)
 	}
+
 	for _, set := range records.Sets {
 		u.sees(fact{kind: "records", name: set.User}, set.Digest)
 		for _, f := range r.declared(hasRecord, set.User) {
@@ -180,11 +190,13 @@ func (r *run) observeSettings(ctx context.Context, u reader) error {
 		return err
 	}
 	u.sees(fact{kind: notificationLevel, name: u.Name}, settings.Level)
+
 	for name, conv := range r.convs {
 		if r.hides(u, conv.id) {
 			continue
 		}
 		u.sees(fact{kind: isFavorite, room: name, name: u.Name}, valueOf(slices.Contains(settings.Favourites, conv.id)))
+
 		firstUnread := no
 		for _, p := range r.postsIn(name) {
 			bookmark := wire.Bookmark{Conv: conv.id, Ref: p.id}
@@ -193,6 +205,7 @@ func (r *run) observeSettings(ctx context.Context, u reader) error {
 				firstUnread = p.frame.Key
 			}
 		}
+
 		u.sees(fact{kind: unreadFrom, room: name, name: u.Name}, firstUnread)
 	}
 	return nil
@@ -209,12 +222,14 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 	if threads.Incomplete || activity.Incomplete || found.Incomplete {
 		return errors.New("threads, activity or search are incomplete")
 	}
+
 	lists := map[factKind][]string{"threads": nil, "activity": nil, "search": nil}
 	add := func(list factKind, conv event.Conv, item ...any) {
 		if name := r.convName(conv); !r.hides(u, conv) && !r.isChanging(u, name) {
 			lists[list] = append(lists[list], strings.TrimSpace(name+" "+fmt.Sprintln(item...)))
 		}
 	}
+
 	for _, t := range threads.Threads {
 		add("threads", t.Conv, t.Root, "replies", t.Replies, "unread", t.Unread)
 	}
@@ -224,9 +239,11 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 	for _, m := range found.Results {
 		add("search", m.Event.Conv, m.Event.Key, m.Event.Text)
 	}
+
 	for kind, items := range lists {
 		u.sees(fact{kind: kind, name: u.Name}, describeSet(items))
 	}
+
 	hasBlocks := len(r.declared(hasBlocked, u.Name)) > 0 // blocks keep mentions out of the user's activity
 	for _, c := range convs {
 		if err := u.observeReplies(ctx, c, threads); err != nil {

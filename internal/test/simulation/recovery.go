@@ -34,6 +34,7 @@ func recoverRegion(c *call) error {
 	if c.arg(1) == "with-backup" || c.arg(1) == "without-database" {
 		from = c.faults.backups[lost.Name]
 	}
+
 	c.loseDisks(lost, from)
 	c.faults.snapshots[lost.Name] = snapshot{} // its origin is gone
 	lost.Destroy()
@@ -41,10 +42,12 @@ func recoverRegion(c *call) error {
 		c.loseFiles(lost)
 		lost.DestroyFiles()
 	}
+
 	c.correctClocks(lost)
 	if c.arg(1) == "without-database" && c.scenario.HasDatabase {
 		lost.Configure = worldtest.WithoutDatabase
 	}
+
 	if from.dir == "" {
 		lost.Start()
 	} else {

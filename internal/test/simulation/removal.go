@@ -20,6 +20,7 @@ func (d *drawer) drawRemoval(seed uint64) {
 	if !d.chance(12) || d.s.has("travel") {
 		return
 	}
+
 	removed, how := oneOf(d, d.s.Users...).Home, oneOf(d, argRemoval.choices()...)
 	others := d.s.Regions
 	if slices.Contains(d.s.Zone, removed) {
@@ -29,6 +30,7 @@ func (d *drawer) drawRemoval(seed uint64) {
 	if standby := d.s.Standbys[removed]; slices.Contains(others, standby) && d.chance(75) {
 		to = standby
 	}
+
 	d.add("check")
 	if how == "lost" && d.chance(50) { // so that some data is lost with the region
 		d.addFault("isolate", removed)
@@ -47,22 +49,26 @@ func removeRegion(c *call) error {
 	if request.Region == request.To || leavesZone || len(c.world.Regions) < 3 {
 		return errNotSent
 	}
+
 	c.scope = everywhere
 	if request.Lost {
 		c.removeLost(request)
 		return nil
 	}
+
 	c.repairAll()
 	c.replaceStandby(request.Region)
 	before := c.recordScreens(func(User) bool { return true })
 	if before == nil {
 		return errNotSent
 	}
+
 	c.declareRemoval(request)
 	if c.arg(2) == "interrupted" {
 		c.interruptRemoval(request)
 	}
 	c.runRemoval(request.Region, request)
+
 	c.deleteRegion(request)
 	c.noteIf(true, stakeRemoved)
 	c.compareAfterRemoval(before, request)
@@ -87,17 +93,20 @@ func (c *call) removeLost(request admin.RemovalRequest) {
 	if len(c.faults.held)+len(c.faults.evacuated) > 0 {
 		c.repairAll()
 	}
+
 	lost := c.world.Region(request.Region)
 	var before *screens
 	if c.standbys[lost.Name] == request.To {
 		before = c.recordScreens(func(User) bool { return true })
 	}
+
 	c.loseDisks(lost, backup{})
 	c.loseFiles(lost)
 	lost.Destroy()
 	c.removed = append(c.removed, lost.Name)
 	c.repair()
 	c.replaceStandby(lost.Name)
+
 	for f := range c.authority().attempts {
 		if f.kind == homeRegion && c.mayHaveBeen(lost.Name, f) {
 			c.maySet(request.To, f)
@@ -108,6 +117,7 @@ func (c *call) removeLost(request admin.RemovalRequest) {
 			c.unprepared = append(c.unprepared, user)
 		}
 	}
+
 	c.runRemoval(request.To, request)
 	c.noteIf(true, stakeLost)
 	c.deleteRegion(request)

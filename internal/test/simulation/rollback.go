@@ -54,13 +54,16 @@ func rollBack(c *call) error {
 	if from.dir == "" || c.settle() != nil {
 		return errNotSent
 	}
+
 	isEvident, ends := c.isReadBeyond(region, from.rows), c.lastRows(region)
 	c.loseDisks(region, from.backup)
+
 	c.world.Isolate(region.Name)
 	region.RollBack(from.dir)
 	region.Start()
 	c.outgrow(region, ends)
 	c.world.Heal()
+
 	c.noteIf(isEvident, stakeRolledBack)
 	if isEvident {
 		err := worldtest.Poll(c.t.Context(), func(ctx context.Context) error {
@@ -76,6 +79,7 @@ func rollBack(c *call) error {
 			c.report(Violation{Promise: restrictionsWin, Case: "a stale region serves", Detail: err.Error()})
 		}
 	}
+
 	region.RollBack(from.dir)
 	region.Recover("")
 	c.faults.snapshots[region.Name] = snapshot{} // its origin is gone
@@ -92,6 +96,7 @@ func (c *call) checkDown(region *worldtest.Region) func(context.Context) error {
 		if slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Ready }) {
 			return fmt.Errorf("%s is ready after its rollback", region.Name)
 		}
+
 		for _, other := range c.world.Regions {
 			if other != region && !other.Node().Links().IsUnreachable(region.Name) {
 				return fmt.Errorf("%s doesn't treat %s as down", other.Name, region.Name)

@@ -139,6 +139,7 @@ func createRoom(c *call) error {
 		f.Zone = zoneName
 		c.convs[name] = &conversation{id: event.PinnedRoom(c.actor(), name, zoneName)}
 	}
+
 	c.in(name)
 	c.uses(active(c.actor()))
 	c.sets(yes, member(name, c.actor()), owner(name, c.actor()))
@@ -146,6 +147,7 @@ func createRoom(c *call) error {
 	if f.Public {
 		c.sets(yes, public(name))
 	}
+
 	return c.asUser(func(u *client.Client) error { return errorOf(u.Create(c.ctx, f)) })
 }
 

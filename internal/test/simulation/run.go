@@ -191,6 +191,7 @@ func (r *run) worldConfig() worldtest.Config {
 			c.Log.Keep = s.keep()
 		},
 	}
+
 	if s.Zone != nil {
 		cfg.Zones = map[string][]string{zoneName: s.Zone}
 	}
@@ -263,6 +264,7 @@ func (r *run) knowsNames(v *verb, step Step) bool {
 	if r.isRemoved(step.Region) {
 		return false
 	}
+
 	isKnown := true
 	switch v.by {
 	case byNobody, byOperator, byStranger:
@@ -273,6 +275,7 @@ func (r *run) knowsNames(v *verb, step Step) bool {
 	default:
 		isKnown = step.Actor == operator || r.isUser(step.Actor)
 	}
+
 	for i, name := range step.Args {
 		isKnown = isKnown && r.knowsName(v.args[i], name)
 	}

@@ -72,6 +72,7 @@ func (s *Scenario) String() string {
 	for _, signature := range s.Breaks {
 		line("breaks", signature)
 	}
+
 	line("regions", strings.Join(s.Regions, " "))
 	if s.Voters > 1 {
 		line("voters", strconv.Itoa(s.Voters))
@@ -89,12 +90,14 @@ func (s *Scenario) String() string {
 	if s.HasTightDisks {
 		line("tight-disks")
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
 		line("limit", name, fmt.Sprint(s.Limits[name]))
 	}
 	for _, u := range s.Users {
 		line("user", u.Name, u.Home)
 	}
+
 	line()
 	for _, step := range s.Steps {
 		line(step.String())
@@ -180,6 +183,7 @@ func (s *Scenario) parseStep(first string, rest []string) error {
 			return err
 		}
 	}
+
 	v := findVerb(step.Verb)
 	if v == nil {
 		return fmt.Errorf("unknown verb %q: want one of %s", step.Verb, strings.Join(verbNames(), ", "))
@@ -187,11 +191,13 @@ func (s *Scenario) parseStep(first string, rest []string) error {
 	if !v.by.allows(step.Actor) || len(step.Args) != len(v.args) {
 		return fmt.Errorf("want %q", v.usage())
 	}
+
 	for i, arg := range step.Args {
 		if err := v.args[i].check(s, arg); err != nil {
 			return err
 		}
 	}
+
 	s.Steps = append(s.Steps, step)
 	return nil
 }

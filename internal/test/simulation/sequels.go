@@ -30,11 +30,13 @@ func (d *drawer) drawSequels() {
 	if !d.chance(60) {
 		return
 	}
+
 	d.add("settle")
 	room := d.furnishRoom(func(*stepDraft) bool { return true })
 	if room == nil {
 		return
 	}
+
 	for range oneOf(d, 1, 1, 2) {
 		for _, i := range d.rand.Perm(len(sequels)) {
 			if sequels[i](d, room) {
@@ -43,6 +45,7 @@ func (d *drawer) drawSequels() {
 		}
 		d.add("settle")
 	}
+
 	d.add("check")
 	d.addAfterthoughts(room)
 	d.renewBot()
@@ -190,12 +193,14 @@ func (d *drawer) endReplica(room *drawnConv) bool {
 	if !slices.ContainsFunc(members, func(user string) bool { return d.homes[user] != region }) {
 		return false
 	}
+
 	for _, user := range members {
 		if d.homes[user] == region {
 			d.addRequest(user, "leave", room.name)
 		}
 	}
 	d.add("settle")
+
 	for _, name := range slices.Compact(anyRequests()) {
 		if findVerb(name).topic == topicMessages || d.chance(5) {
 			d.addIf(name, func(s *stepDraft) bool { return s.conv == room && s.plan.retracts })

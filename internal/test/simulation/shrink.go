@@ -13,6 +13,7 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 		smaller.Standbys, smaller.Limits = maps.Clone(s.Standbys), maps.Clone(s.Limits)
 		smaller.Users, smaller.Steps = slices.Clone(s.Users), slices.Clone(s.Steps)
 		change(&smaller)
+
 		text := smaller.String()
 		if _, err := Parse(text); err != nil || text == s.String() || !fails(&smaller) {
 			return false
@@ -20,8 +21,10 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 		s = &smaller
 		return true
 	}
+
 	try(func(s *Scenario) { s.Voters = 1 }) // first, because it makes all other runs cheaper
 	try(func(s *Scenario) { s.Limits = nil })
+
 	for size := max(1, len(s.Steps)/2); ; size = max(1, size/2) {
 		before := len(s.Steps)
 		for end := len(s.Steps); end > 0; end -= size {
@@ -31,18 +34,22 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 			break
 		}
 	}
+
 	try(func(s *Scenario) { s.HasDatabase = false })
 	try(func(s *Scenario) { s.HasTightDisks = false })
 	try(func(s *Scenario) { s.Zone = nil })
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
 		try(func(s *Scenario) { delete(s.Limits, name) })
 	}
+
 	for _, region := range slices.Clone(s.Regions) {
 		try(func(s *Scenario) { delete(s.Standbys, region) })
 	}
+
 	for _, u := range slices.Clone(s.Users) {
 		try(func(s *Scenario) { s.Users = slices.DeleteFunc(s.Users, func(x User) bool { return x == u }) })
 	}
+
 	for _, region := range slices.Clone(s.Regions) {
 		try(func(s *Scenario) {
 			s.Regions = slices.DeleteFunc(slices.Clone(s.Regions), func(x string) bool { return x == region })

@@ -61,30 +61,36 @@ func (s *sketch) try(step Step) *plan {
 	r.users, r.convs, r.posts = slices.Clone(old.users), maps.Clone(old.convs), maps.Clone(old.posts)
 	r.invitations, r.devices = maps.Clone(old.invitations), maps.Clone(old.devices)
 	r.passwords, r.faults.cuts = maps.Clone(old.passwords), maps.Clone(old.faults.cuts)
+
 	p := &plan{decision: &decision{step: step, outcome: acknowledged}, index: len(s.plans), after: r}
 	p.region = s.deciderOf(step)
 	if (p.region == "" && v.by != byNobody) || !r.knowsNames(v, step) {
 		return p
 	}
+
 	c := &call{run: r, decision: p.decision}
 	if v.canBeSketched() && v.run(c) != nil {
 		return p
 	}
+
 	isAboutItem := func(e effect) bool { return e.fact.item != "" }
 	p.retracts = slices.ContainsFunc(p.effects, effect.isRetraction)
 	p.effects = slices.DeleteFunc(p.effects, isAboutItem) // such steps collide through their arguments: see weighRival
+
 	if i := slices.Index(v.args, argNewInvitation); i >= 0 {
 		r.invitations[step.Args[i]] = invitation{token: "any", room: p.room, by: step.Actor}
 	}
 	if i := r.faults.interruption; i != nil {
 		r.isolate(i.region)
 	}
+
 	if v.by != byNobody && v.by != byStranger && step.Actor != operator {
 		c.uses(active(step.Actor))
 	}
 	if p.room != "" && (v.by == byMember || v.by == byAuthor) {
 		c.uses(member(p.room, step.Actor))
 	}
+
 	p.isValid = !slices.ContainsFunc(p.needs, func(n need) bool { return s.valueFor(p, n.fact) != yes })
 	p.isProvocation = p.isValid && s.provokes(p)
 	return p
@@ -118,10 +124,12 @@ func (s *sketch) adopt(p *plan) {
 		s.adoptFault(p)
 		return
 	}
+
 	s.run = p.after
 	if !p.isValid {
 		return
 	}
+
 	for _, other := range s.plans {
 		if !s.hasSeen(p, other) {
 			if other.undermines(p) {
@@ -134,6 +142,7 @@ func (s *sketch) adopt(p *plan) {
 			p.isContested = true
 		}
 	}
+
 	s.plans = append(s.plans, p)
 }
 
@@ -141,6 +150,7 @@ func (s *sketch) adoptFault(p *plan) {
 	if len(s.sides) == 1 || p.step.Verb == "repair" {
 		s.known = len(s.plans)
 	}
+
 	s.run = p.after
 	switch p.step.Verb {
 	case "repair":
@@ -154,6 +164,7 @@ func (s *sketch) adoptFault(p *plan) {
 			s.stopped = append(s.stopped, region)
 		}
 	}
+
 	s.sides = s.run.faults.sides(s.run.scenario.Regions)
 }
 

@@ -84,10 +84,12 @@ func (r *run) noteStakes(a *authority) {
 			r.noteIf(a.isVoid(x.decision, omniscient) && !isContested(a, x.decision), stakeVoidChain)
 		}
 	}
+
 	for _, session := range r.sessions {
 		isDuplicate := func(e *event.Event) bool { return e.Kind == event.KindDup }
 		r.noteIf(slices.ContainsFunc(session.Received(), isDuplicate), stakeDuplicate)
 	}
+
 	for _, x := range r.decisions {
 		r.noteIf(x.step.Verb == "take-name" && slices.ContainsFunc(r.decisions, func(y *decision) bool {
 			return y.step.Verb == "take-name" && y.step.Args[0] == x.step.Args[0] && r.wereApart(x, y)

@@ -104,6 +104,7 @@ func (r *run) readCopies(ctx context.Context, name string) (*copies, error) {
 		if s == nil {
 			continue
 		}
+
 		c.all = append(c.all, s)
 		if s.NeedsReplica && s.isOpen() {
 			c.replicas = append(c.replicas, s)

@@ -41,6 +41,7 @@ func (u reader) observeUnread(c summarized) {
 	if c.Unread != nil {
 		have = *c.Unread
 	}
+
 	hasJoined, hasReadJoin := false, false
 	for _, e := range c.events {
 		if u.isJoin(e) {
@@ -54,12 +55,15 @@ func (u reader) observeUnread(c summarized) {
 			}
 		}
 	}
+
 	if have.More && have.Messages <= want.Messages && have.Mentions <= want.Mentions {
 		have = want // the counts are only a minimum, for example if unread messages are older than the region's replica
 	}
+
 	unread := fact{kind: "unread", room: c.name, name: u.Name}
 	u.sees(unread, fmt.Sprint(have.Messages, " with ", have.Mentions))
 	u.counts(unread, fmt.Sprint(want.Messages, " with ", want.Mentions))
+
 	readJoin := fact{kind: "read-own-join", room: c.name, name: u.Name}
 	u.sees(readJoin, valueOf(hasReadJoin))
 	u.counts(readJoin, valueOf(hasJoined))
@@ -75,6 +79,7 @@ func (u reader) observeReplies(ctx context.Context, c summarized, list *wire.Thr
 	if slices.ContainsFunc(c.events, func(e *event.Event) bool { return e.Kind == event.KindDup }) {
 		return nil // a thread then has several roots
 	}
+
 	isListed := make(map[event.ID]bool)
 	for _, t := range list.Threads {
 		if t.Conv == c.ID {
@@ -85,9 +90,11 @@ func (u reader) observeReplies(ctx context.Context, c summarized, list *wire.Thr
 			}
 		}
 	}
+
 	if u.isForScreens || u.mayLackThreads || list.Next != "" {
 		return nil
 	}
+
 	for _, root := range c.events {
 		if !root.HasContent() || len(c.repliesTo(root.ID())) == 0 {
 			continue
@@ -96,6 +103,7 @@ func (u reader) observeReplies(ctx context.Context, c summarized, list *wire.Thr
 		if err != nil {
 			return fmt.Errorf("thread of %s: %w", root.Key, err)
 		}
+
 		f := fact{kind: "thread-listed", room: c.name, name: u.Name, item: root.Key}
 		u.sees(f, valueOf(isListed[root.ID()]))
 		u.counts(f, valueOf(thread.Following))
@@ -172,6 +180,7 @@ func (u reader) observeMentions(c summarized, items []wire.ActivityItem) {
 		if !slices.Contains(e.Mentions, u.Name) || e.From == u.Name || isEdited[e.ID()] {
 			continue
 		}
+
 		isListed := slices.ContainsFunc(items, func(item wire.ActivityItem) bool {
 			return item.Kind == wire.ActivityMention && item.Event.Conv == c.ID && item.Event.ID() == e.ID()
 		})

@@ -36,6 +36,7 @@ func (t taste) weigh(s *sketch, p *plan) float64 {
 	if !p.isValid {
 		return t.unpermitted
 	}
+
 	weight := 1.0
 	for _, earlier := range s.plans[s.known:] {
 		if s.hasSeen(p, earlier) {
@@ -46,6 +47,7 @@ func (t taste) weigh(s *sketch, p *plan) float64 {
 			weight = max(weight, t.weighRival(p, earlier))
 		}
 	}
+
 	hasProvoked := func(earlier *plan) bool { return earlier.isProvocation }
 	if p.isProvocation && !slices.ContainsFunc(s.plans[s.known:], hasProvoked) {
 		weight = max(weight, t.collision) // the first half of a collision
@@ -53,10 +55,12 @@ func (t taste) weigh(s *sketch, p *plan) float64 {
 	if weight > 1 && s.empowers(p) {
 		weight *= 8 // a chain can follow
 	}
+
 	isNews := func(e effect) bool { return s.valueFor(p, e.fact) != e.value }
 	if len(p.effects) > 0 && !slices.ContainsFunc(p.effects, isNews) {
 		weight *= t.unneeded
 	}
+
 	isInRoom := func(earlier *plan) bool { return earlier.room == p.room }
 	if p.room != "" && !slices.ContainsFunc(s.plans[:s.known], isInRoom) {
 		weight = min(weight, 1) / 3 // the other regions may not have the room yet
@@ -64,6 +68,7 @@ func (t taste) weigh(s *sketch, p *plan) float64 {
 	if findVerb(p.step.Verb).topic == topicHomes && (len(s.sides) > 1 || len(s.stopped) > 0) {
 		weight /= 5 // it will mostly wait and fail
 	}
+
 	return weight * novelty(s, p)
 }
 
@@ -111,6 +116,7 @@ func (t taste) weighRival(p, rival *plan) float64 {
 	case slices.ContainsFunc(p.effects, isRivals):
 		return t.race
 	}
+
 	for i, kind := range findVerb(p.step.Verb).args {
 		isThing := slices.Contains([]argument{argMessage, argDevice, argInvitation, argName}, kind)
 		if isThing && slices.Contains(rival.step.Args, p.step.Args[i]) {

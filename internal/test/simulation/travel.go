@@ -62,10 +62,12 @@ func travel(c *call) error {
 	if j.home == j.via || !c.isWhole(c.world.Region(j.home)) || !c.isWhole(c.world.Region(j.via)) {
 		return errNotSent
 	}
+
 	ctx, cancel := context.WithTimeout(c.t.Context(), worldtest.Patience+maxPause+50*travelDay)
 	defer cancel()
 	defer j.leave()
 	c.ctx, c.users = ctx, append(c.users, User{Name: c.actor(), Home: j.home})
+
 	if c.settle() == nil && len(c.faults.evacuated)+len(c.faults.held) == 0 {
 		for waited := time.Duration(0); !j.isCalm && waited < maxPause; waited += 2 * travelDay {
 			c.wait(2 * travelDay)
@@ -75,6 +77,7 @@ func travel(c *call) error {
 			}
 		}
 	}
+
 	c.wait(2 * travelDay) // nodes take a moment to notice an outage, and remember it for a day
 	days, regions := daysToSettle, []string{j.via}
 	switch kind {
@@ -83,9 +86,11 @@ func travel(c *call) error {
 	case "with-a-device-at-home":
 		regions = append(regions, j.home)
 	}
+
 	if err := j.stay(days, regions...); err != nil {
 		return err
 	}
+
 	switch kind {
 	case "briefly":
 		j.leave()
@@ -95,6 +100,7 @@ func travel(c *call) error {
 			return err
 		}
 	}
+
 	hasMoved, err := j.follow(days == daysToSettle && len(regions) == 1)
 	if err != nil || !hasMoved || kind != "there-and-back" {
 		return err
@@ -188,6 +194,7 @@ func (j *journey) follow(hasSettled bool) (hasMoved bool, _ error) {
 		return false, err
 	}
 	j.noteIf(j.isCalm, stakeTraveled)
+
 	isDown := func(region *worldtest.Region) bool { return !region.IsRunning() }
 	leavesZone := slices.Contains(j.scenario.Zone, j.home) && !slices.Contains(j.scenario.Zone, j.via)
 	losesStandby := j.standbys[j.home] != "" && j.standbys[j.via] == ""

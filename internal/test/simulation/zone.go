@@ -23,6 +23,7 @@ func (r *run) checkZone() {
 	if len(pinned) == 0 {
 		return
 	}
+
 	for _, region := range r.world.Regions {
 		if slices.Contains(r.scenario.Zone, region.Name) && r.hasArisen(stakePinned) {
 			continue // regions in the zone are searched only to prove that the search works

@@ -115,6 +115,7 @@ func closeNodes(nodes []*Node, isCrash bool) error {
 			n.host.unplug()
 		}
 	}
+
 	for _, n := range nodes {
 		running := n.running
 		n.running = nil
@@ -133,6 +134,7 @@ func (n *Node) create(ctx context.Context) error {
 	if err := os.MkdirAll(cfg.Files.To, 0o750); err != nil {
 		return err
 	}
+
 	n.host = newHost(w.WAN.Region(r.Name))
 	dev := node.DevOptions{
 		Listeners:                 &node.Listeners{},
@@ -151,6 +153,7 @@ func (n *Node) create(ctx context.Context) error {
 	if observe := w.cfg.ObserveCommand; observe != nil {
 		dev.ObserveCommand = func(command *logpb.Command) { observe(r.Name, command) }
 	}
+
 	var errs [4]error
 	dev.Listeners.Edge, errs[0] = n.host.Listen(ctx, cfg.Edge.Listen)
 	dev.Listeners.Admin, errs[1] = n.host.Listen(ctx, cfg.Admin.Listen)
@@ -161,6 +164,7 @@ func (n *Node) create(ctx context.Context) error {
 	if err := errors.Join(errs[:]...); err != nil {
 		return fmt.Errorf("listen: %w", err)
 	}
+
 	opts := node.Options{Logger: w.cfg.Logger.With("node", n.Name), Now: n.Clock.Now, Recovery: n.recovery, Dev: dev}
 	n.recovery = node.Recovery{}
 	var err error
@@ -175,6 +179,7 @@ func (n *Node) config() *config.Config {
 	c.Region, c.Node, c.DataDir = r.Name, n.Name, n.dir()
 	c.Edge.Listen, c.Admin.Listen, c.Peer.Listen = n.address(edgePort), n.address(adminPort), n.address(peerPort)
 	c.Standby, c.Zones = w.cfg.Standbys[r.Name], w.cfg.Zones
+
 	c.Auth.Keys = []config.Key{
 		{SecretFile: w.secretFile()},
 		{SecretFile: w.participantSecretFile(), Role: string(w.ParticipantKey.Role)},
@@ -183,18 +188,21 @@ func (n *Node) config() *config.Config {
 	c.Log.Shards, c.Log.FinalizeAfter, c.Log.ReserveBytes = w.cfg.Shards, 0, 1
 	c.Store.URL, c.Store.Zone = w.cfg.Database, r.Name
 	c.Files.To, c.Files.Zone = r.filesDir(), r.Name
+
 	for _, voter := range r.Nodes {
 		c.Log.Voters = append(c.Log.Voters, voter.Name)
 		if voter.Name != n.Name {
 			c.Gossip.Listen, c.Gossip.Join = n.address(gossipPort), append(c.Gossip.Join, voter.address(gossipPort))
 		}
 	}
+
 	c.Links = make(map[string][]string)
 	for _, other := range w.nodes() {
 		if name := other.region.Name; name != r.Name {
 			c.Links[name] = append(c.Links[name], other.address(peerPort))
 		}
 	}
+
 	for _, configure := range []func(*config.Config){w.cfg.Configure, r.Configure} {
 		if configure != nil {
 			configure(c)

@@ -156,12 +156,14 @@ func (r *Region) Recover(backup string) {
 	r.Nodes[0].recovery = node.Recovery{Requested: true, Backup: backup}
 	r.Nodes[0].Start()
 	r.Start()
+
 	for _, n := range r.Nodes[1:] {
 		r.world.WaitUntil(n.Name+" votes", func(ctx context.Context) error {
 			_, err := r.Admin().AddVoter(ctx, n.Name)
 			return err
 		})
 	}
+
 	for _, n := range r.Nodes {
 		oldLogs, err := filepath.Glob(filepath.Join(n.dir(), "void-*"))
 		require.NoError(r.world.t, err)

@@ -66,6 +66,7 @@ func (w *World) Connect(name string, cfg client.Config) *User {
 	if cfg.Handlers.Violation == nil {
 		cfg.Handlers.Violation = func(v client.Violation) { w.t.Errorf("%s: %v", name, v) }
 	}
+
 	var err error
 	u.Client, err = client.New(cfg)
 	require.NoError(w.t, err)

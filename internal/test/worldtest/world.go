@@ -104,6 +104,7 @@ func New(t testing.TB, cfg Config) *World {
 	cfg.Logger = cmp.Or(cfg.Logger, loggerFromEnvironment(t))
 	delays, err := wan.Load(cfg.Delay.String(), cfg.Regions)
 	require.NoError(t, err)
+
 	w := &World{
 		Key:     auth.Key{Secret: bytes.Repeat([]byte("s"), 32)},
 		t:       t,
@@ -116,13 +117,16 @@ func New(t testing.TB, cfg Config) *World {
 	w.ServiceKey = auth.Key{Secret: bytes.Repeat([]byte("b"), 32), Role: auth.RoleService}
 	w.WAN = wan.New(w.network, delays, wan.Config{Logger: cfg.Logger})
 	w.HTTP = &http.Client{Transport: &http.Transport{DialContext: w.Dial, DisableKeepAlives: true}}
+
 	require.NoError(t, os.WriteFile(w.secretFile(), w.Key.Secret, 0o600))
 	require.NoError(t, os.WriteFile(w.participantSecretFile(), w.ParticipantKey.Secret, 0o600))
 	require.NoError(t, os.WriteFile(w.serviceSecretFile(), w.ServiceKey.Secret, 0o600))
+
 	if cfg.Database != "" {
 		_, err := store.Migrate(t.Context(), cfg.Database, store.Regions{Names: cfg.Regions})
 		require.NoError(t, err)
 	}
+
 	for i, name := range cfg.Regions {
 		w.Regions = append(w.Regions, newRegion(w, name, i))
 	}
@@ -231,6 +235,7 @@ func (w *World) CheckLinks(ctx context.Context) error {
 			if !w.Region(link.Region).IsRunning() {
 				continue
 			}
+
 			if link.Err != nil {
 				return fmt.Errorf("%s reads %s: %w", r.Name, link.Region, link.Err)
 			}
