@@ -66,6 +66,7 @@ func (r *run) hasMajority(region *worldtest.Region) bool {
 // checkServed is checkAutonomy for one session.
 func (r *run) checkServed(ctx context.Context, s *session) (all []Violation) {
 	r.noteIf(true, stakeAutonomous)
+	r.noteIf(len(r.world.Region(s.entry).RunningNodes()) == 2, stakeVoterLost)
 	if s.connection() == nil {
 		return []Violation{s.violation(autonomous, "no connection", "was disconnected: %s", s.settled.end)}
 	}

@@ -20,6 +20,7 @@ import (
 func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d := &drawer{rand: rand.New(rand.NewPCG(seed, 0))} //nolint:gosec // a seed must reproduce its scenario
 	d.drawWorld()
+	d.drawVoters(seed)
 	d.s.Comment, d.s.HasDatabase = []string{fmt.Sprint("seed ", seed)}, hasDatabase
 	d.sketch, d.taste = newSketch(d.s, d.homes), d.drawTaste()
 	d.drawVerbs()
@@ -105,13 +106,13 @@ func oneOf[T any](d *drawer, list ...T) (element T) {
 func (d *drawer) drawWorld() {
 	d.s = &Scenario{
 		Regions:  []string{"aa", "bb", "cc", "dd", "ee"}[:oneOf(d, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5)],
-		Voters:   1,
 		Delay:    time.Duration(oneOf(d, 5, 20, 40, 120)) * time.Millisecond,
 		Standbys: make(map[string]string),
 		Limits:   make(map[string]int32),
 	}
 	if d.chance(6) { // three-voter regions cost several times as much to run
-		d.s.Regions, d.s.Voters = d.s.Regions[:3], 3
+		d.s.Regions = d.s.Regions[:3]
+		d.s.ThreeVoters = d.s.Regions
 	}
 
 	regions, withStandby := d.s.Regions, oneOf(d, 0, 40, 100, 100)
@@ -139,6 +140,15 @@ func (d *drawer) drawWorld() {
 			d.homes[name] = oneOf(d, regions...)
 		}
 		d.s.Users = append(d.s.Users, User{Name: name, Home: d.homes[name]})
+	}
+}
+
+// drawVoters raises the share of scenarios with three voters to a quarter. To save time, it gives them to only one
+// region, in which users live. It has its own random source.
+func (d *drawer) drawVoters(seed uint64) {
+	own := &drawer{rand: rand.New(rand.NewPCG(seed, 11))} //nolint:gosec // as in Draw
+	if d.s.ThreeVoters == nil && own.chance(20) {
+		d.s.ThreeVoters = []string{oneOf(own, d.s.Users...).Home}
 	}
 }
 

@@ -19,18 +19,18 @@ func TestSeedsDrawEveryVerbInScenariosThatCanBeRead(t *testing.T) {
 		read, err := Parse(s.String())
 		require.NoError(t, err, "%s", s)
 		require.Equal(t, s.String(), read.String())
-		sizes[[2]int{len(s.Regions), s.Voters}] = true
+		sizes[[2]int{len(s.Regions), len(s.ThreeVoters)}] = true
 		for _, step := range s.Steps {
 			drawn[step.Verb] = true
 		}
 	}
 	require.ElementsMatch(t, drawnVerbNames(), slices.Collect(maps.Keys(drawn)))
-	require.ElementsMatch(t, [][2]int{{3, 1}, {4, 1}, {5, 1}, {3, 3}}, slices.Collect(maps.Keys(sizes)))
+	require.Subset(t, slices.Collect(maps.Keys(sizes)), [][2]int{{3, 0}, {4, 0}, {5, 0}, {3, 1}, {3, 3}})
 }
 
 func TestParseNamesTheLineAndWhatItWants(t *testing.T) {
 	for line, want := range map[string]string{
-		"voters 2":               "line 2: voters: want 1 or 3",
+		"three-voters":           "line 2: three-voters: want one or more regions",
 		"limit rows 1":           "want one of backfill-events, ",
 		"limit feed-rows 0":      `"0": want a positive number`,
 		"user ann":               "want a name and a home region",

@@ -178,7 +178,8 @@ func (f *faults) sides(regions []string) (groups [][]string) {
 
 func (r *run) node(name string) *worldtest.Node {
 	region, _, _ := strings.Cut(name, "-")
-	return r.world.Region(region).Nodes[slices.Index(r.scenario.nodes(), name)%r.scenario.Voters]
+	nodes := r.world.Region(region).Nodes
+	return nodes[slices.IndexFunc(nodes, func(n *worldtest.Node) bool { return n.Name == name })]
 }
 
 // startRegion starts the stopped nodes of a region. Their clocks are corrected first, as a machine does when it boots.

@@ -16,21 +16,26 @@ var finales = []func(d *drawer, room *drawnConv, user string) bool{
 	(*drawer).returnSlowly,
 }
 
-// drawFinale ends some scenarios with a finale. It has its own random source.
+// drawFinale ends some scenarios with a finale. The others end with crashes, if they have three voters. It has its own
+// random source.
 func (d *drawer) drawFinale(seed uint64) {
-	d.rand = rand.New(rand.NewPCG(seed, 7)) //nolint:gosec // as in Draw
-	hasVoters := d.s.Voters > 1
-	if !hasVoters && !d.chance(35) {
+	d.rand = rand.New(rand.NewPCG(seed, 7))                         //nolint:gosec // as in Draw
+	hasVotersEverywhere := len(d.s.ThreeVoters) == len(d.s.Regions) // such worlds are rare
+	isDrastic := !hasVotersEverywhere && d.chance(35)
+	if !isDrastic && d.s.ThreeVoters == nil {
 		return
 	}
 
 	d.add("check")
-	room := d.openRoom(func(s *stepDraft) bool { return !slices.Contains(s.Args, "pinned") })
+	room := d.openRoom(func(s *stepDraft) bool {
+		hasVoters := d.s.votersIn(d.homes[s.Actor]) > 1
+		return !slices.Contains(s.Args, "pinned") && (isDrastic || hasVoters)
+	})
 	if room == nil {
 		return
 	}
 	user := room.owners[0]
-	if hasVoters { // such worlds are rare
+	if !isDrastic {
 		d.crashEachNode(room, user)
 		return
 	}

@@ -177,7 +177,7 @@ func (r *run) worldConfig() worldtest.Config {
 	s := r.scenario
 	cfg := worldtest.Config{
 		Regions:        s.Regions,
-		Voters:         s.Voters,
+		VotersIn:       make(map[string]int),
 		Delay:          s.Delay,
 		Standbys:       r.standbys,
 		HasTightDisks:  s.HasTightDisks,
@@ -192,6 +192,9 @@ func (r *run) worldConfig() worldtest.Config {
 		},
 	}
 
+	for _, region := range s.Regions {
+		cfg.VotersIn[region] = s.votersIn(region)
+	}
 	if s.Zone != nil {
 		cfg.Zones = map[string][]string{zoneName: s.Zone}
 	}

@@ -30,7 +30,7 @@ type Scenario struct {
 	Comment     []string // the lines that begin with #, with the # removed
 	Breaks      []string // the Signature of each violation that the scenario is known to cause
 	Regions     []string
-	Voters      int
+	ThreeVoters []string      // the regions with three voters; the others have one
 	Delay       time.Duration // between two regions, one way
 	Standbys    map[string]string
 	Zone        []string // the regions of pinned rooms
@@ -74,8 +74,8 @@ func (s *Scenario) String() string {
 	}
 
 	line("regions", strings.Join(s.Regions, " "))
-	if s.Voters > 1 {
-		line("voters", strconv.Itoa(s.Voters))
+	if s.ThreeVoters != nil {
+		line("three-voters", strings.Join(s.ThreeVoters, " "))
 	}
 	line("delay", s.Delay.String())
 	for _, region := range slices.Sorted(maps.Keys(s.Standbys)) {
@@ -107,7 +107,7 @@ func (s *Scenario) String() string {
 
 // Parse reads a scenario. An error names the line.
 func Parse(text string) (*Scenario, error) {
-	s := &Scenario{Voters: 1, Standbys: make(map[string]string), Limits: make(map[string]int32)}
+	s := &Scenario{Standbys: make(map[string]string), Limits: make(map[string]int32)}
 	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		if comment, ok := strings.CutPrefix(strings.TrimSpace(line), "#"); ok {
 			s.Comment = append(s.Comment, strings.TrimSpace(comment))
@@ -129,11 +129,12 @@ func (s *Scenario) parseLine(first string, rest []string) (err error) {
 		s.Breaks = append(s.Breaks, strings.Join(rest, " "))
 	case "regions":
 		s.Regions = rest
-	case "voters":
-		s.Voters, _ = strconv.Atoi(strings.Join(rest, " "))
-		if s.Voters != 1 && s.Voters != 3 {
-			return errors.New("want 1 or 3")
+	case "three-voters":
+		if len(rest) == 0 {
+			return errors.New("want one or more regions")
 		}
+		s.ThreeVoters = rest
+		return s.checkRegions(rest...)
 	case "delay":
 		s.Delay, err = time.ParseDuration(strings.Join(rest, " "))
 	case "standby":
@@ -216,10 +217,18 @@ func (s *Scenario) has(verb string) bool {
 	return slices.ContainsFunc(s.Steps, func(step Step) bool { return step.Verb == verb })
 }
 
+// votersIn returns the number of a region's nodes.
+func (s *Scenario) votersIn(region string) int {
+	if slices.Contains(s.ThreeVoters, region) {
+		return 3
+	}
+	return 1
+}
+
 // nodes returns the names of all nodes.
 func (s *Scenario) nodes() (all []string) {
 	for _, region := range s.Regions {
-		for i := 1; i <= s.Voters; i++ {
+		for i := 1; i <= s.votersIn(region); i++ {
 			all = append(all, fmt.Sprintf("%s-%d", region, i))
 		}
 	}

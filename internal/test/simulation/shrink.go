@@ -22,7 +22,7 @@ func Shrink(s *Scenario, fails func(*Scenario) bool) *Scenario {
 		return true
 	}
 
-	try(func(s *Scenario) { s.Voters = 1 }) // first, because it makes all other runs cheaper
+	try(func(s *Scenario) { s.ThreeVoters = nil }) // first, because it makes all other runs cheaper
 	try(func(s *Scenario) { s.Limits = nil })
 
 	for size := max(1, len(s.Steps)/2); ; size = max(1, size/2) {

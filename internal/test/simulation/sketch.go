@@ -160,7 +160,7 @@ func (s *sketch) adoptFault(p *plan) {
 		d, _ := time.ParseDuration(p.step.Args[0]) // the drawer only writes valid durations
 		s.hasWaited = s.hasWaited || d > config.Defaults().StandbyAfter
 	case "stop", "lose", "crash":
-		if region, _, isNode := strings.Cut(p.step.Args[0], "-"); !isNode || s.run.scenario.Voters == 1 {
+		if region, _, isNode := strings.Cut(p.step.Args[0], "-"); !isNode || s.run.scenario.votersIn(region) == 1 {
 			s.stopped = append(s.stopped, region)
 		}
 	}

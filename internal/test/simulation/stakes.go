@@ -32,6 +32,7 @@ var (
 	stakeRestored         = newStake(exactlyOnce, "a restored dump lacked a message")
 	stakeResumed          = newStake(inOrder, "a client received events after it had reconnected")
 	stakeLive             = newStake(deliveredLive, "a connection that received events had to last")
+	stakeVoterLost        = newStake(autonomous, "a region with three voters lost one of them")
 	stakeAutonomous       = newStake(autonomous, "a region had to serve its users during a fault")
 	stakeOutOfReach       = newStake(autonomous, "a member read new messages while old ones were out of reach")
 	stakeDetour           = newStake(workFinishes, "a cut link had a detour")

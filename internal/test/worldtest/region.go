@@ -1,6 +1,7 @@
 package worldtest
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/url"
@@ -32,7 +33,7 @@ type Region struct {
 
 func newRegion(w *World, name string, index int) *Region {
 	r := &Region{Name: name, EntryVersion: w.cfg.EntryVersions[name], world: w}
-	for i := 1; i <= w.cfg.Voters; i++ {
+	for i := 1; i <= cmp.Or(w.cfg.VotersIn[name], w.cfg.Voters); i++ {
 		r.Nodes = append(r.Nodes, &Node{
 			Name:   fmt.Sprintf("%s-%d", name, i),
 			region: r,

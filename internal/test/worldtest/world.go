@@ -36,6 +36,8 @@ type Config struct {
 	Voters  int           // nodes in each region; the default is 1
 	Shards  int           // the default is 2
 	Delay   time.Duration // between two regions, one way
+	// VotersIn replaces Voters for some regions.
+	VotersIn map[string]int
 	// SegmentBytes is the size of the files of Raft's log. The default is small, because they are preallocated.
 	SegmentBytes int
 	// Standbys has the standby of each region that has one. A node reads it whenever it starts.
