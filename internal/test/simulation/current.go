@@ -158,7 +158,7 @@ func describeCurrent(events []*event.Event) string {
 	var b strings.Builder
 	for _, e := range events {
 		if e.HasContent() || e.Kind == event.KindMessage || isChange(e) {
-			fmt.Fprintf(&b, "%s %s to %s: %s; ", e.ID(), e.Kind, e.Ref, e.Text)
+			fmt.Fprintf(&b, "%s %s to %s: %s; ", e.ID(), e.Kind, e.Ref, describeContent(e))
 		}
 	}
 	return b.String()

@@ -38,7 +38,7 @@ func importRoom(c *call) (err error) {
 	p, title := c.declareImport()
 	id, home := p.frame.Conv, found[0].ByName.Home
 	lastYear := time.Now().AddDate(-1, 0, 0).UnixMilli()
-	message := &logpb.Event{From: user, Key: p.frame.Key, Ts: lastYear, Text: p.frame.Text}
+	message := &logpb.Event{From: user, Key: p.frame.Key, Ts: lastYear, Text: p.frame.Text, Data: p.frame.Data}
 	err = im.Write(c.ctx, home, &logpb.Import{
 		Conv:     id[:],
 		Kind:     event.ConvRoom,

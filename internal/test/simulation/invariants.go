@@ -78,6 +78,10 @@ func (a *audit) checkReplicasAreCurrent(c *copies) {
 			if p.isSafe() && !s.HistoryStart.Covers(p.cursor()) && !slices.ContainsFunc(s.events, p.isAt) {
 				a.breaks(exactlyOnce, "not stored", c, s.region, fmt.Sprintf("lacks %q", p.step))
 			}
+			isAltered := func(e *event.Event) bool { return p.is(e) && !e.Stored && e.HasContent() && !p.matches(e) }
+			if slices.ContainsFunc(s.events, isAltered) {
+				a.breaks(exactlyOnce, "stored with other content", c, s.region, fmt.Sprintf("after %q", p.step))
+			}
 			if !a.mayLack(p) && len(p.repeats) == 0 { // otherwise only a replica with the message can tell
 				w.sees(p.fact(isPinned, ""), valueOf(slices.Contains(s.pins, p.id)))
 			}
@@ -263,7 +267,7 @@ func (a *audit) checkFormerReplicas(c *copies) {
 			i := slices.IndexFunc(s.events, p.is)
 			if mustBeGone, _ := a.isGone(p); mustBeGone && i >= 0 {
 				a.noteIf(!s.NeedsReplica, stakeFormerReplica)
-				if !s.events[i].IsDeleted() {
+				if !s.events[i].IsDeleted() || s.events[i].HasContent() {
 					a.breaks(deletedForGood, "stored", c, s.region, fmt.Sprintf("has %q", p.step))
 				}
 			}

@@ -16,9 +16,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// searchWord is in the text of every message.
-const searchWord = "note"
-
 // post is a message, an edit or a reaction.
 type post struct {
 	*decision
@@ -74,6 +71,10 @@ var messageVerbs = []verb{
 	{"attach", topicMessages, 2, byMember, args(argConv, argNewMessage), attach},
 	{"forward", topicMessages, 2, byMember, args(argMessage, argConv, argNewMessage), func(c *call) error {
 		of := c.posts[c.arg(0)]
+		if of.frame.Text == "" {
+			return errNotSent // a forward has no data
+		}
+
 		f := wire.Send{Key: c.arg(2), Text: of.frame.Text, Files: of.frame.Files}
 		f.Forward = wire.Original{Conv: of.frame.Conv, Ref: of.id}
 		err := c.post(c.arg(1), of, f)
@@ -129,16 +130,6 @@ func (p *post) fact(kind factKind, user string) fact {
 	return fact{kind: kind, room: p.room, name: user, item: p.frame.Key}
 }
 
-// message returns a message whose name is the step's last argument.
-func (c *call) message(conv string) wire.Send {
-	name := c.arg(len(c.step.Args) - 1)
-	c.content = fmt.Sprintf("%s %s in %s.", searchWord, name, conv)
-	if c.faults.isNarrow { // so that a few messages fill the links
-		return wire.Send{Key: name, Text: c.content + strings.Repeat(".", event.MaxText-len(c.content))}
-	}
-	return wire.Send{Key: name, Text: c.content}
-}
-
 // deletes declares that the step deletes a message, and returns the message.
 func (c *call) deletes(name string) *post {
 	p := c.posts[name]
@@ -183,11 +174,17 @@ func overreach(c *call) error {
 	return err
 }
 
+// fileContent returns what the file of a message contains.
+func fileContent(f wire.Send) string {
+	return cmp.Or(f.Text, strings.TrimPrefix(string(f.Data), dataPrefix))
+}
+
 func attach(c *call) error {
 	f := c.message(c.arg(0))
+	content := fileContent(f)
 	err := c.asUser(func(u *client.Client) error {
-		file := event.File{Name: f.Key + ".txt", Size: int64(len(f.Text))}
-		id, err := u.UploadFor(c.ctx, c.convs[c.arg(0)].id, file, strings.NewReader(f.Text))
+		file := event.File{Name: f.Key + ".txt", Size: int64(len(content))}
+		id, err := u.UploadFor(c.ctx, c.convs[c.arg(0)].id, file, strings.NewReader(content))
 		f.Files = []string{id}
 		return err
 	})

@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -53,6 +54,7 @@ func (p *post) is(e *event.Event) bool {
 // matches reports whether an event has the content that the post was sent with.
 func (p *post) matches(e *event.Event) bool {
 	return e.Text == p.frame.Text &&
+		bytes.Equal(e.Data, p.frame.Data) &&
 		len(e.Files) == len(p.frame.Files) &&
 		slices.Equal(e.Mentions, p.frame.Mentions) &&
 		e.InThread == p.frame.InThread &&
@@ -93,7 +95,7 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 	switch {
 	case errors.As(err, new(*client.FileError)):
 		return postWithoutFile, nil
-	case string(content) != p.frame.Text:
+	case string(content) != fileContent(p.frame):
 		return postAltered, err
 	}
 	return postIntact, err
@@ -103,6 +105,7 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 func (r *run) checkPost(p *post, witness, state string) []Violation {
 	mustBeGone, mayBeGone := r.isGone(p)
 	r.noteIf(mustBeGone, stakeDeleted)
+	r.noteIf(mustBeGone && len(p.frame.Data) > 0, stakeDeletedData)
 
 	v := Violation{Promise: exactlyOnce, Case: state, Detail: fmt.Sprintf("%s sees %q as %s", witness, p.step, state)}
 	switch {

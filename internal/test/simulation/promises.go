@@ -23,6 +23,7 @@ func (r *run) checkPromises() {
 	}
 	r.reportLasting(r.checkStatus)
 	r.checkDeliveries(r.authority())
+	r.checkReceivedContent()
 	r.noteStakes(r.authority())
 }
 

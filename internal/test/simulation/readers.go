@@ -149,6 +149,7 @@ func (r *run) observeContent(ctx context.Context, u reader, c summarized) error 
 			u.sees(p.fact(isPinned, ""), valueOf(slices.ContainsFunc(pins.Events, p.is)))
 		}
 	}
+	u.observeEdited(c, "pins", pins.Events)
 	u.observeUnread(c)
 	return nil
 }
@@ -237,7 +238,7 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 		add("activity", item.Event.Conv, item.Kind, item.Event.Key, "unread", item.Unread)
 	}
 	for _, m := range found.Results {
-		add("search", m.Event.Conv, m.Event.Key, m.Event.Text)
+		add("search", m.Event.Conv, m.Event.Key, describeContent(m.Event))
 	}
 
 	for kind, items := range lists {
@@ -252,6 +253,9 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 		if !found.More && !r.hasExpiring(c.name) { // the history region may find messages that have expired here
 			u.observeFound(c, found)
 		}
+		for _, item := range activity.Items {
+			u.observeEdited(c, "activity", []*event.Event{item.Event})
+		}
 		if !hasBlocks && activity.Next == "" {
 			u.observeMentions(c, activity.Items)
 		}
@@ -262,7 +266,7 @@ func (r *run) observeLists(ctx context.Context, u reader, convs []summarized) er
 func describeEvents(events []*event.Event) string {
 	var lines []string
 	for _, e := range events {
-		lines = append(lines, strings.TrimSpace(fmt.Sprintln(e.ID(), e.From, e.Kind, e.Text)))
+		lines = append(lines, strings.TrimSpace(fmt.Sprintln(e.ID(), e.From, e.Kind, describeContent(e))))
 	}
 	return strings.Join(lines, "; ")
 }

@@ -71,7 +71,7 @@ func TestDatabaseSurvivesAnOutageAndARestore(t *testing.T) {
 	for _, v := range databaseVerbs {
 		assert.True(t, result.Acknowledged[v.name], "%s has no successful step with the verb %s", databaseFaults, v.name)
 	}
-	for _, stake := range []Stake{stakeTrimmed, stakeOutOfReach, stakeRestored, stakeDeleted, stakeExpired} {
+	for _, stake := range []Stake{stakeTrimmed, stakeOutOfReach, stakeRestored, stakeDeletedData, stakeExpired} {
 		assert.True(t, result.Stakes[stake], stake)
 	}
 }

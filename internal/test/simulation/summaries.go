@@ -142,12 +142,12 @@ func (u reader) observeFound(c summarized, found *wire.Found) {
 	var have, want []string
 	for _, m := range found.Results {
 		if m.Event.Conv == c.ID {
-			have = append(have, m.Event.Key+" "+m.Event.Text)
+			have = append(have, m.Event.Key+" "+describeContent(m.Event))
 		}
 	}
 	for _, e := range c.events {
-		if e.Kind == event.KindMessage && e.HasContent() {
-			want = append(want, e.Key+" "+c.latestText(e))
+		if latest := c.latestVersion(e); e.Kind == event.KindMessage && e.HasContent() && latest.Text != "" {
+			want = append(want, e.Key+" "+describeContent(latest))
 		}
 	}
 	f := fact{kind: "found", room: c.name, name: u.Name}
@@ -155,18 +155,18 @@ func (u reader) observeFound(c summarized, found *wire.Found) {
 	u.counts(f, describeSet(want))
 }
 
-// latestText returns the text of a message's latest edit, which may refer to a dup of it.
-func (c summarized) latestText(message *event.Event) string {
-	ids, text := []event.ID{message.ID()}, message.Text
+// latestVersion returns a message's latest edit, which may refer to a dup of it, or else the message.
+func (c summarized) latestVersion(message *event.Event) *event.Event {
+	ids, latest := []event.ID{message.ID()}, message
 	for _, e := range c.events {
 		if e.Kind == event.KindDup && e.Ref == message.ID() {
 			ids = append(ids, e.ID())
 		}
 		if e.Kind == event.KindEdit && e.HasContent() && slices.Contains(ids, e.Ref) {
-			text = e.Text
+			latest = e
 		}
 	}
-	return text
+	return latest
 }
 
 // observeMentions records whether the user's activity contains the mentions since they last joined a conversation.

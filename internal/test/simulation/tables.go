@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"maps"
@@ -29,15 +30,16 @@ type tableRow struct {
 	id    string // an event's ID or a username, if the table has those
 	key   string // an event's idempotency key
 	text  string
+	data  []byte // of an event
 }
 
 const selectAllRows = `
-	SELECT region, conv, 'events', origin || '/' || seq, key, text FROM events
-	UNION ALL SELECT region, conv, 'conversations', '', '', name FROM conversations
-	UNION ALL SELECT region, conv, 'members', member, '', role FROM members
-	UNION ALL SELECT region, conv, 'marks', member, '', '' FROM marks
-	UNION ALL SELECT region, '00000000-0000-0000-0000-000000000000', 'records', '', '', encode(item, 'escape')
-		FROM records`
+	SELECT region, conv, 'events', origin || '/' || seq, key, text, data FROM events
+	UNION ALL SELECT region, conv, 'conversations', '', '', name, NULL FROM conversations
+	UNION ALL SELECT region, conv, 'members', member, '', role, NULL FROM members
+	UNION ALL SELECT region, conv, 'marks', member, '', '', NULL FROM marks
+	UNION ALL SELECT region, '00000000-0000-0000-0000-000000000000', 'records', '', '',
+		encode(item, 'escape'), NULL FROM records`
 
 // readTables returns nil if the scenario has no database.
 func (r *run) readTables(ctx context.Context) (tables, error) {
@@ -56,7 +58,7 @@ func (r *run) readTables(ctx context.Context) (tables, error) {
 		row tableRow
 	)
 	rows, _ := conn.Query(ctx, selectAllRows) // ForEachRow returns the error
-	columns := []any{&key.region, &key.conv, &row.table, &row.id, &row.key, &row.text}
+	columns := []any{&key.region, &key.conv, &row.table, &row.id, &row.key, &row.text, &row.data}
 	_, err = pgx.ForEachRow(rows, columns, func() error {
 		all[key] = append(all[key], row)
 		return nil
@@ -64,14 +66,14 @@ func (r *run) readTables(ctx context.Context) (tables, error) {
 	return all, err
 }
 
-// textOf returns the text of an event, or "" if the partition lacks the event or its content.
-func (p partition) textOf(id event.ID) string {
+// rowOf returns the row of an event, which is empty if the partition lacks the event.
+func (p partition) rowOf(id event.ID) tableRow {
 	for _, row := range p {
 		if row.table == "events" && row.id == id.String() {
-			return row.text
+			return row
 		}
 	}
-	return ""
+	return tableRow{}
 }
 
 // mentions reports whether any row contains a text, which may be "" for none.
@@ -124,11 +126,11 @@ func (a *audit) checkEventsAreWritten(c *copies, s *stored, rows partition) {
 		}
 		a.noteIf(e.Stored, stakeTrimmed)
 
-		text := rows.textOf(e.ID())
+		row := rows.rowOf(e.ID())
 		detail := fmt.Sprintf("lacks the %s %s", e.Kind, e.Key)
 		switch {
-		case isPost && text == p.frame.Text:
-		case !isPost && text != "": // the log also trims changes of a room, and calls
+		case isPost && row.text == p.frame.Text && bytes.Equal(row.data, p.frame.Data):
+		case !isPost && row.text != "": // the log also trims changes of a room, and calls
 		case !e.Stored:
 			a.breaks(storesAreRight, "not in the database", c, s.region, detail)
 		default:
@@ -186,7 +188,7 @@ func (a *audit) checkNothingRemains(c *copies, region string, rows partition) {
 // goneContentIn returns the decision whose content a row must no longer have, or nil. The row may be any copy of a
 // message that was sent twice.
 func (a *audit) goneContentIn(c *copies, row tableRow) *decision {
-	if row.table != "events" || row.text == "" {
+	if row.table != "events" || len(row.text)+len(row.data) == 0 {
 		return nil
 	}
 
@@ -196,7 +198,7 @@ func (a *audit) goneContentIn(c *copies, row tableRow) *decision {
 		}
 	}
 	for _, d := range a.decisions {
-		if d.room == c.name && d.content == row.text && a.isErasedTopic(d) {
+		if d.room == c.name && row.text != "" && d.content == row.text && a.isErasedTopic(d) {
 			return d
 		}
 	}
