@@ -147,6 +147,15 @@ func (e *statusError) Error() string { return fmt.Sprintf("status %d: %s", e.sta
 
 // request sends JSON, and decodes the reply into response, unless response is nil.
 func (r *run) request(ctx context.Context, method, url string, header http.Header, body object, response any) error {
+	content, err := r.exchange(ctx, method, url, header, body)
+	if err != nil || response == nil {
+		return err
+	}
+	return json.Unmarshal(content, response)
+}
+
+// exchange sends JSON, and returns the body of a successful response.
+func (r *run) exchange(ctx context.Context, method, url string, header http.Header, body object) ([]byte, error) {
 	var content []byte
 	if body != nil {
 		content, _ = json.Marshal(body) // body contains only strings, numbers and booleans
@@ -154,7 +163,7 @@ func (r *run) request(ctx context.Context, method, url string, header http.Heade
 
 	request, err := http.NewRequestWithContext(ctx, method, url, bytes.NewReader(content))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if header != nil {
 		request.Header = header
@@ -163,20 +172,18 @@ func (r *run) request(ctx context.Context, method, url string, header http.Heade
 
 	answer, err := r.world.HTTP.Do(request)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	defer answer.Body.Close()
 
 	content, err = io.ReadAll(answer.Body)
 	switch {
 	case err != nil:
-		return err
+		return nil, err
 	case answer.StatusCode >= http.StatusMultipleChoices:
-		return &statusError{status: answer.StatusCode, body: string(bytes.TrimSpace(content))}
-	case response != nil:
-		return json.Unmarshal(content, response)
+		return nil, &statusError{status: answer.StatusCode, body: string(bytes.TrimSpace(content))}
 	}
-	return nil
+	return content, nil
 }
 
 // outcomeOf returns what an error says about a request's effect.

@@ -46,6 +46,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawJourney(seed)
 	d.drawRemoval(seed)
 	d.drawTightDisks(seed)
+	d.drawDownloads(seed)
 	d.drawData(seed)
 	return d.s
 }

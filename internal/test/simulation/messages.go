@@ -69,6 +69,7 @@ var messageVerbs = []verb{
 		return c.post(to.room, to, f)
 	}},
 	{"attach", topicMessages, 2, byMember, args(argConv, argNewMessage), attach},
+	{"download", topicDownloads, 0, byMember, args(argMessage), download},
 	{"forward", topicMessages, 2, byMember, args(argMessage, argConv, argNewMessage), func(c *call) error {
 		of := c.posts[c.arg(0)]
 		if of.frame.Text == "" {

@@ -22,6 +22,7 @@ func (r *run) checkPromises() {
 		return
 	}
 	r.reportLasting(r.checkStatus)
+	r.checkZone() // the observations have downloaded files
 	r.checkDeliveries(r.authority())
 	r.checkReceivedContent()
 	r.noteStakes(r.authority())

@@ -17,6 +17,7 @@ type reader struct {
 	witness
 	*worldtest.User
 
+	home string // the region that the client connects to
 	// isForScreens means that the observations are compared with earlier or later ones, and not with the history.
 	isForScreens bool
 	// mayLackThreads means that the list of threads that the user follows may have been lost with their home, or
@@ -29,6 +30,7 @@ func (r *run) observeUser(ctx context.Context, o observations, user User, isForS
 	u := reader{
 		witness:        witness{name: user.Name, all: o},
 		User:           r.connect(user.Name, user.Home).User,
+		home:           user.Home,
 		isForScreens:   isForScreens,
 		mayLackThreads: slices.Contains(r.unprepared, user.Name) || r.mayBeErased(user.Name),
 	}
@@ -73,6 +75,9 @@ func (r *run) observeConversations(ctx context.Context, u reader) (all []summari
 		i := slices.IndexFunc(list.Conversations, func(c *wire.Conversation) bool { return c.ID == conv.id })
 		u.sees(member(name, u.Name), valueOf(i >= 0))
 		if i < 0 {
+			if err := r.observeDownloads(ctx, u, name, nil); err != nil {
+				return nil, fmt.Errorf("conversation %s: %w", name, err)
+			}
 			continue
 		}
 
@@ -111,7 +116,11 @@ func (r *run) observeConversation(ctx context.Context, u reader, c summarized) e
 	u.sees(fact{kind: hasBlocked, room: c.name, name: u.Name}, valueOf(c.Blocked))
 	r.seesReadMark(u.witness, c.name, u.Name, c.Read)
 	r.seesCalls(u.witness, c)
-	return errors.Join(r.observeThreads(ctx, u, c.name), r.observePosts(ctx, u, c.name, c.events))
+	return errors.Join(
+		r.observeThreads(ctx, u, c.name),
+		r.observePosts(ctx, u, c.name, c.events),
+		r.observeDownloads(ctx, u, c.name, c.events),
+	)
 }
 
 func (r *run) seesCalls(w witness, c summarized) {

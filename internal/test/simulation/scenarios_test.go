@@ -110,6 +110,7 @@ var excludedCommands = map[string]string{
 var verbsWithoutFacts = map[string]string{
 	"resend":         "must change nothing, which the fact of its message shows",
 	"overreach":      "likewise",
+	"download":       "changes nothing, and checks the content itself",
 	"disconnect":     "must change nothing that outlasts the next connection",
 	"failover":       "must change nothing that a user sees, so their screens are compared",
 	"first-password": "only tries a password, and checks the outcome itself",

@@ -35,8 +35,9 @@ const (
 	topicDevices    topic = "devices"
 	topicHomes      topic = "homes"
 	topicNames      topic = "names"
-	topicTravel     topic = "travel"   // see drawJourney
-	topicScripted   topic = "scripted" // see scriptedVerbs
+	topicTravel     topic = "travel"    // see drawJourney
+	topicDownloads  topic = "downloads" // see drawDownloads
+	topicScripted   topic = "scripted"  // see scriptedVerbs
 
 	topicNetwork   topic = "network"
 	topicRestarts  topic = "restarts"
