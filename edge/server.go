@@ -20,6 +20,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/internal/workers"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -117,7 +118,7 @@ func (s *Server) connectParts() {
 	}
 
 	s.queues = &sendqueue.Group{
-		MaxEvents: cfg.MaxQueuedEvents,
+		MaxEvents: knob.QueuedEvents.Or(cfg.MaxQueuedEvents),
 		Budget:    cfg.QueueBudget,
 		Workers:   s.workers,
 		OnWrite:   s.metrics.addWritten,

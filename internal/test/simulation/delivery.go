@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -44,6 +45,7 @@ func (a *audit) checkLive(c *copies) {
 	for _, replica := range c.replicas {
 		for _, s := range a.sessions {
 			a.violations = append(a.violations, s.checkReceived(c.name, replica)...)
+			a.violations = append(a.violations, s.checkToldOfReads(c.name, replica)...)
 		}
 	}
 	for _, s := range a.sessions {
@@ -64,6 +66,28 @@ func (s *session) checkToldOfRemoval(c *copies) []Violation {
 		return nil
 	}
 	return []Violation{s.violation(deliveredLive, "silent removal", "was never told of leaving %s", c.name)}
+}
+
+// checkToldOfReads returns a violation if the session doesn't know of a post that its user has marked as read, on any
+// device. A full send queue holds such marks back.
+func (s *session) checkToldOfReads(name string, replica *stored) []Violation {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	marks := replica.snapshot.GetReadMarks()
+	i := slices.IndexFunc(marks, func(m *logpb.ReadMark) bool { return m.GetUser() == s.Name })
+	if i < 0 || s.current == nil || s.current.home != replica.region || !replica.hasMember(s.Name) {
+		return nil
+	}
+
+	stored, told := logpb.ToCursor(marks[i].GetUpto()), s.current.read[replica.ID]
+	for _, p := range s.run.postsIn(name) {
+		isMarked := stored.Covers(p.cursor()) && s.run.mayHaveBeen(yes, p.fact(hasRead, s.Name))
+		if isMarked && !told.Covers(p.cursor()) {
+			v := s.violation(deliveredLive, "no read mark", "has read %q in %s, want %q", told, name, stored)
+			return []Violation{v}
+		}
+	}
+	return nil
 }
 
 // checkReceived returns a violation if a replica's region serves the session as a member, and has events that the
@@ -133,6 +157,10 @@ func (r *run) settleSessions() {
 // prepareSessions updates what the sessions may expect, before the current step runs.
 func (r *run) prepareSessions() {
 	r.noteOutages()
+	if r.current.endsStalls() {
+		r.resumeAll()
+	}
+
 	for _, s := range r.sessions {
 		s.mu.Lock()
 		if s.current != nil && r.current.isFault() {

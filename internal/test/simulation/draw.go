@@ -48,6 +48,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawTightDisks(seed)
 	d.drawDownloads(seed)
 	d.drawData(seed)
+	d.drawStalls(seed)
 	return d.s
 }
 
@@ -130,7 +131,7 @@ func (d *drawer) drawWorld() {
 
 	lowered := oneOf(d, 0, 30, 70)
 	for _, name := range slices.Sorted(maps.Keys(knob.All)) {
-		if d.chance(lowered) {
+		if name != queueLimit && d.chance(lowered) { // see drawStalls
 			d.s.Limits[name] = oneOf[int32](d, 1, 2, 3, 8)
 		}
 	}

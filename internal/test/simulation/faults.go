@@ -260,6 +260,7 @@ func (r *run) hasOutage() bool {
 
 // settle waits until all regions have everything. That is impossible during a fault.
 func (r *run) settle() error {
+	r.resumeAll()
 	if r.hasOutage() || r.faults.isNarrow {
 		r.checkZone() // this check doesn't need the regions to be idle
 		return errFaulty

@@ -111,6 +111,8 @@ var verbsWithoutFacts = map[string]string{
 	"resend":         "must change nothing, which the fact of its message shows",
 	"overreach":      "likewise",
 	"download":       "changes nothing, and checks the content itself",
+	"stall":          "must change nothing that a client receives",
+	"resume":         "likewise",
 	"disconnect":     "must change nothing that outlasts the next connection",
 	"failover":       "must change nothing that a user sees, so their screens are compared",
 	"first-password": "only tries a password, and checks the outcome itself",
@@ -176,6 +178,9 @@ func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
 	requireFacts(t, result)
 	assert.Equal(t, 5, result.Comparisons, "each move and failover is compared")
 	assert.True(t, result.Stakes[stakePinned], "the search of the disks can find a room")
+	for _, stake := range []Stake{stakeData, stakeDownload, stakeFullQueue} {
+		assert.True(t, result.Stakes[stake], stake)
+	}
 	all := commandNames(nil)
 	assert.Subset(t, all, slices.Collect(maps.Keys(excludedCommands)))
 	for _, name := range all {

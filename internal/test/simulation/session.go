@@ -3,9 +3,11 @@ package simulation
 import (
 	"context"
 	"fmt"
+	"net"
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/edge/auth"
@@ -29,6 +31,10 @@ type session struct {
 
 	// settled is the connection from when the regions last settled, or nil. The test's goroutine owns it.
 	settled *connection
+	// stall is set while the client doesn't read. The test's goroutine owns it.
+	stall *worldtest.Stall
+	// socket is the latest connection that the client has dialed.
+	socket atomic.Pointer[net.Conn]
 
 	mu       sync.Mutex  // guards the fields below, and the connections' fields
 	current  *connection // nil while the client is disconnected
@@ -49,6 +55,8 @@ type connection struct {
 	isListed map[event.Conv]bool
 	// latest has the latest stamp that was received or acknowledged in each conversation.
 	latest map[event.Conv]event.Stamp
+	// read has the user's own read marks.
+	read map[event.Conv]event.Cursor
 	// calmSince is the time since which no step has given events a reason to be late. It is zero if one has.
 	calmSince time.Time
 	end       string // why it has ended
@@ -94,6 +102,7 @@ func (r *run) connectTo(user, region string, urls []string) *session {
 			attempts++ // vary the token: a client gives up if it is handed a refused token again
 			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts))
 		},
+		Dial:       s.dial,
 		MaxBackoff: 2 * time.Second,
 		Handlers: client.Handlers{
 			State:     s.handleState,
@@ -102,6 +111,14 @@ func (r *run) connectTo(user, region string, urls []string) *session {
 		},
 	})
 	return s
+}
+
+func (s *session) dial(ctx context.Context, network, address string) (net.Conn, error) {
+	conn, err := s.run.world.Dial(ctx, network, address)
+	if err == nil {
+		s.socket.Store(&conn)
+	}
+	return conn, err
 }
 
 func (s *session) violation(promise Promise, what, format string, args ...any) Violation {
@@ -135,10 +152,12 @@ func (s *session) handleState(state client.State) {
 		isAnnounced: make(map[event.Conv]bool),
 		isListed:    make(map[event.Conv]bool),
 		latest:      make(map[event.Conv]event.Stamp),
+		read:        make(map[event.Conv]event.Cursor),
 	}
 	for _, c := range state.Welcome.Conversations {
 		s.current.isAnnounced[c.ID] = true
 		s.current.isListed[c.ID] = true
+		s.current.read[c.ID] = c.Read
 		if _, isResumed := s.current.live[c.ID]; !isResumed {
 			s.current.live[c.ID] = c.Head
 		}
@@ -177,7 +196,14 @@ func (s *session) handleFrame(msg []byte) {
 		s.handleEventLocked(f.Event)
 	case *wire.Sent:
 		c.latest[f.Conv] = c.latest[f.Conv].Max(f.Stamp)
+	case *wire.MarkNotice:
+		for _, m := range append(f.Others, wire.MemberMark{From: f.From, Upto: f.Upto}) {
+			if m.From == s.Name {
+				c.read[f.Conv] = c.read[f.Conv].Max(m.Upto)
+			}
+		}
 	case *wire.Conversation:
+		c.read[f.ID] = c.read[f.ID].Max(f.Read)
 		c.isListed[f.ID] = c.isListed[f.ID] || f.Re == 0
 		if f.Re == 0 || !c.isAnnounced[f.ID] { // a response can double as the announcement
 			c.live[f.ID] = f.Head

@@ -33,6 +33,7 @@ var (
 	stakeTrimmed          = newStake(exactlyOnce, "only the database had a message")
 	stakeRestored         = newStake(exactlyOnce, "a restored dump lacked a message")
 	stakeResumed          = newStake(inOrder, "a client received events after it had reconnected")
+	stakeFullQueue        = newStake(inOrder, "a client stopped reading until its send queue was full")
 	stakeLive             = newStake(deliveredLive, "a connection that received events had to last")
 	stakeVoterLost        = newStake(autonomous, "a region with three voters lost one of them")
 	stakeAutonomous       = newStake(autonomous, "a region had to serve its users during a fault")

@@ -37,6 +37,7 @@ const (
 	topicNames      topic = "names"
 	topicTravel     topic = "travel"    // see drawJourney
 	topicDownloads  topic = "downloads" // see drawDownloads
+	topicStalls     topic = "stalls"    // see drawStalls
 	topicScripted   topic = "scripted"  // see scriptedVerbs
 
 	topicNetwork   topic = "network"
@@ -51,7 +52,7 @@ const (
 // verbs lists all verbs.
 var verbs = slices.Concat(
 	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs,
-	databaseVerbs, scriptedVerbs)
+	databaseVerbs, stallVerbs, scriptedVerbs)
 
 func findVerb(name string) *verb {
 	if i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); i >= 0 {

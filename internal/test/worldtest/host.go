@@ -5,6 +5,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"syscall"
 
 	"github.com/parley-chat/parley/internal/transport"
@@ -123,6 +124,7 @@ type hostConn struct {
 
 	host   *host
 	dialed string // the address; "" if the host has accepted the connection
+	stall  atomic.Pointer[Stall]
 }
 
 // Close implements net.Conn.
@@ -130,5 +132,6 @@ func (c *hostConn) Close() error {
 	c.host.mu.Lock()
 	delete(c.host.conns, c)
 	c.host.mu.Unlock()
+	c.endStall()
 	return c.Conn.Close()
 }

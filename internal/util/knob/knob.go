@@ -14,6 +14,7 @@ var (
 	FeedUsers       = declare("feed-users")
 	FetchedEvents   = declare("fetched-events")
 	IndexedRows     = declare("indexed-rows")
+	QueuedEvents    = declare("queued-events")
 	ReconciledKeys  = declare("reconciled-keys")
 	ReplayedEvents  = declare("replayed-events")
 	ReplayPageSize  = declare("replay-page-size")
