@@ -41,6 +41,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawNarrowLinks(seed)
 	d.drawPinnedRoom(seed)
 	d.drawFinale(seed)
+	d.drawLoneRoom(seed)
 	d.drawDatabaseFaults(seed)
 	d.drawEarlyChecks(seed)
 	d.drawJourney(seed)

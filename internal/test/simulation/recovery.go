@@ -2,12 +2,51 @@ package simulation
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
+
+// drawLoneRoom ends some scenarios with the recovery of a region that has a room to itself. Other regions repair most
+// of what a recovery gets wrong, but this room has to come from the backup or the database. It has its own random
+// source.
+func (d *drawer) drawLoneRoom(seed uint64) {
+	d.rand = rand.New(rand.NewPCG(seed, 10)) //nolint:gosec // as in Draw
+	percent := 25
+	if d.s.HasDatabase {
+		percent = 70
+	}
+	if !d.chance(percent) {
+		return
+	}
+	created := d.addIf("create", func(s *stepDraft) bool { return d.s.Standbys[d.homes[s.Actor]] == "" })
+	if created == nil {
+		return
+	}
+
+	room, home := created.conv, d.homes[created.Actor]
+	d.addGuest(room, created.Actor, home)
+	d.addRequest(created.Actor, "say", room.name, d.newName("m"))
+	d.episode = nil
+	isStranger := func(name string) bool { return d.homes[name] != "" && d.homes[name] != home }
+	d.furnish(func(s *stepDraft) bool {
+		return s.conv == room && !isStranger(s.Actor) && !slices.ContainsFunc(s.Args, isStranger)
+	})
+
+	how := "without-backup"
+	if !d.s.HasDatabase || d.chance(30) {
+		how = "with-backup"
+		d.addFault("backup", home)
+	}
+	d.addIf("delete", func(s *stepDraft) bool { return s.conv == room })
+	d.add("check") // before anything can be excused as lost
+	d.addFault("recover", home, how)
+	d.add("settle")
+	d.addRequest(created.Actor, "say", room.name, d.newName("m"))
+}
 
 func makeBackup(c *call) error {
 	region := c.world.Region(c.arg(0))
@@ -36,6 +75,7 @@ func recoverRegion(c *call) error {
 	}
 
 	c.loseDisks(lost, from)
+	c.noteIf(c.hasLoneRoom(lost), stakeLoneRoom)
 	c.faults.snapshots[lost.Name] = snapshot{} // its origin is gone
 	lost.Destroy()
 	if c.arg(1) == "without-files" {
@@ -93,6 +133,24 @@ func (c *call) loseDisks(lost *worldtest.Region, from backup) {
 		}
 	}
 	c.recoveries, c.faults.mayBeMoving = append(c.recoveries, c.now), true // a backup may contain an unfinished move
+}
+
+// hasLoneRoom reports whether a region has the only replica of a room with a post that must survive.
+func (c *call) hasLoneRoom(region *worldtest.Region) bool {
+	if c.hasOutage() {
+		return false
+	}
+
+	for name, conv := range c.convs {
+		holders := slices.DeleteFunc(slices.Clone(c.world.Regions), func(x *worldtest.Region) bool {
+			return !hasReplica(c.ctx, x, conv.id)
+		})
+		isLone := len(holders) == 1 && holders[0] == region
+		if isLone && slices.ContainsFunc(c.postsIn(name), (*post).isSafe) {
+			return true
+		}
+	}
+	return false
 }
 
 // hasCopy reports whether a region certainly stores a decision. For a conversation, it has to ask whether the region

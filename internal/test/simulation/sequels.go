@@ -107,22 +107,25 @@ func (d *drawer) openRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
 	return created.conv
 }
 
-// furnishRoom creates a room, and adds most of the requests that store something. The verb tables list each verb after
-// the verbs that it builds on.
+// furnishRoom creates a room and furnishes it. It returns nil if nobody can create the wanted room.
 func (d *drawer) furnishRoom(isWanted func(creation *stepDraft) bool) *drawnConv {
 	room := d.openRoom(isWanted)
-	if room == nil {
-		return nil
+	if room != nil {
+		d.furnish(func(s *stepDraft) bool { return s.isAbout(room) })
 	}
+	return room
+}
 
-	stores := func(s *stepDraft) bool { return s.isAbout(room) && !s.plan.retracts }
+// furnish adds most of the requests that store something, among those that meet a condition. The verb tables list each
+// verb after the verbs that it builds on.
+func (d *drawer) furnish(meets func(*stepDraft) bool) {
+	stores := func(s *stepDraft) bool { return meets(s) && !s.plan.retracts }
 	for _, name := range slices.Compact(anyRequests()) {
 		if d.chance(chanceToFurnish(name)) {
 			d.addIf(name, stores)
 		}
 	}
 	d.add("settle")
-	return room
 }
 
 // chanceToFurnish returns the percentage of furnished rooms that get a request.
@@ -179,11 +182,16 @@ func (d *drawer) startReplica(room *drawnConv) bool {
 	if region == "" || host == "" {
 		return false
 	}
+	d.addGuest(room, host, region)
+	return true
+}
+
+// addGuest lets a host add a new user, whose home is the given region.
+func (d *drawer) addGuest(room *drawnConv, host, region string) {
 	guest := d.newName("newcomer")
 	d.adopt(d.draftOf(Step{Actor: guest, Region: region, Verb: "arrive"}))
 	d.addRequest(host, "add", room.name, guest)
 	room.members = append(room.members, guest)
-	return true
 }
 
 // endReplica lets the members of one region leave, and the others then retract something.

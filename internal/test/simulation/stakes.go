@@ -30,6 +30,7 @@ var (
 	stakeDuplicate        = newStake(exactlyOnce, "two regions accepted the same message")
 	stakeData             = newStake(exactlyOnce, "a client received a message with data")
 	stakeDownload         = newStake(exactlyOnce, "a user downloaded a file outside their home")
+	stakeLoneRoom         = newStake(exactlyOnce, "a recovery had to restore a room that no other region had")
 	stakeTrimmed          = newStake(exactlyOnce, "only the database had a message")
 	stakeRestored         = newStake(exactlyOnce, "a restored dump lacked a message")
 	stakeResumed          = newStake(inOrder, "a client received events after it had reconnected")
