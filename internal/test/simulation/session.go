@@ -89,6 +89,7 @@ func (r *run) connect(user, region string) *session {
 }
 
 // connectTo starts a client. Like an application with its own sign-in page, it gets a new token for each connection.
+// Every second session uses protobuf frames.
 func (r *run) connectTo(user, region string, urls []string) *session {
 	s := &session{run: r, entry: region}
 	s.mu.Lock() // the handlers need s.User
@@ -103,6 +104,7 @@ func (r *run) connectTo(user, region string, urls []string) *session {
 			return auth.Issue(r.world.Key, user, home, time.Now().AddDate(1, 0, attempts))
 		},
 		Dial:       s.dial,
+		Binary:     len(r.sessions)%2 == 1,
 		MaxBackoff: 2 * time.Second,
 		Handlers: client.Handlers{
 			State:     s.handleState,
