@@ -56,14 +56,17 @@ func (r *run) checkReadable(ctx context.Context, s *session, name string, replic
 }
 
 // recentMessages returns the standing messages of a replica. With onlyUntrimmed, they are also later than all that its
-// commit log has trimmed of their origin.
+// commit log has trimmed of their origin. A message with a trimmed reaction or edit is old too: the log has kept it
+// only for the list of conversations.
 func recentMessages(replica *stored, onlyUntrimmed bool) (recent []*event.Event) {
 	isOld := make(map[string]bool) // by origin
+	hasOldChange := make(map[event.ID]bool)
 	for _, e := range slices.Backward(replica.events) {
 		if e.Stored && onlyUntrimmed {
 			isOld[e.Origin] = true
+			hasOldChange[e.Ref] = true
 		}
-		if !isOld[e.Origin] && e.Kind == event.KindMessage && !e.IsDeleted() {
+		if !isOld[e.Origin] && !hasOldChange[e.ID()] && e.Kind == event.KindMessage && !e.IsDeleted() {
 			recent = append(recent, e)
 		}
 	}
