@@ -9,18 +9,20 @@
 // A scenario has three to five regions with their users, owners and administrators, and requests of every kind that
 // changes state. Between the requests come faults: cut and low-bandwidth links, isolation in the middle of a request,
 // crashes, wrong clocks, standby takeovers, moves of users, the loss or rollback of a region's disks, a week of
-// downtime, and the removal of a region. A scenario with PostgreSQL adds outages and restored dumps. A run checks these
-// promises:
+// downtime, the removal of a region, and clients that stop reading. A scenario with PostgreSQL adds outages and
+// restored dumps. A run checks these promises:
 //
 //   - regions-agree: All users and operators see the same members, settings, history and accounts.
-//   - exactly-once: An acknowledged message exists once, with its file, unless only a destroyed disk had it.
+//   - exactly-once: An acknowledged message exists once, with its text, data and file, unless only a destroyed disk had
+//     it. Any region serves the file.
 //   - summaries-match: Unread counts, thread lists, activity and search agree with the history that the user reads.
 //   - stores-are-right: What each region stores obeys the invariants under "Regions" in the architecture page. Its
 //     tables have its members and messages, and its file storage keeps the files of the users whom it may serve.
 //   - in-order: No client has received an event twice, out of order or after a gap. An event sorts after everything
 //     that its sender's connection had seen.
 //   - delivered-live: A connected member receives every event as a frame, unless the protocol allows a gap. Without a
-//     fault, the frame takes a few round trips at most, and no connection ends.
+//     fault, the frame takes a few round trips at most, and no connection ends. Each of a user's devices learns of
+//     their read marks.
 //   - autonomous: During a fault, a region with most of its nodes still accepts and delivers its own users' messages.
 //     They can page back to every recent message that it has, and no page has a hole or a false loss.
 //   - decisions-stand: An acknowledged change stands until a change that has seen it replaces it, unless its author's
@@ -57,9 +59,9 @@
 // steps will do (sketch.go), and prefers steps that collide (taste.go). It also lowers internal limits (package knob).
 // Each scenario has only some of the requests and faults, and about one in ten has no faults at all. Most scenarios end
 // by filling a room with the data of many features, and then copying or rebuilding it (sequels.go). Some then do the
-// same for one user (finales.go). A run reports each Stake, a situation in which a promise could have been broken. make
-// check-mutants plants the bugs in testdata/mutants, and fails unless the simulation finds each one and every
-// Stake arises.
+// same for one user (finales.go), or for a room that only one region has (recovery.go). A run reports each Stake, a
+// situation in which a promise could have been broken. make check-mutants plants the bugs in testdata/mutants, and
+// fails unless the simulation finds each one and every Stake arises.
 //
 // # Read a scenario
 //
@@ -87,6 +89,9 @@
 // ends all faults. Here ann removes ben while an operator on the other side of a partition deactivates her, so the
 // removal must not count.
 //
+// A message whose name ends in "+data" has data as well as text, and one that ends in "=data" has only data. The step
+// "stall" makes a user's second device stop reading until "resume" or the next "settle" (stalls.go).
+//
 // # Known failures
 //
 // To record a bug that isn't fixed yet, put its scenario in testdata/known. Each file there must still break the
@@ -110,7 +115,7 @@
 // right (authority.go). A run reaches into the nodes only to:
 //
 //   - check the invariants of what they store (stores.go, tables.go, files.go), and search the disks outside a zone.
-//   - empty the caches of files.
+//   - empty the caches of files, and block the writes to a stalled client.
 //   - ask which replicas, rows and files they have before it destroys a disk, and which rows they have dropped.
 //   - end interrupted moves without waiting for a day, lower limits, and speed up the retention clocks.
 //   - change auth.accounts.registration_only without a configuration file.
