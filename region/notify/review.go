@@ -65,7 +65,8 @@ func (w *worker) checkReviews(ctx context.Context) error {
 	return nil
 }
 
-// reviewsFor returns a review for each key that has a notice, unless another region is responsible for it.
+// reviewsFor returns a review for each key that has a notice, unless another region is responsible for it, or
+// checkDue is about to review it.
 func (w *worker) reviewsFor(ctx context.Context, keys []readKey) (reviews []*review, err error) {
 	err = w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		for _, key := range keys {
@@ -73,13 +74,22 @@ func (w *worker) reviewsFor(ctx context.Context, keys []readKey) (reviews []*rev
 			if err != nil {
 				return err
 			}
-			if notice != nil && w.duties[notice.GetHome()].Responsibility != homes.NotResponsible {
+			if notice == nil || w.isCorrectionDue(notice) {
+				continue
+			}
+			if w.duties[notice.GetHome()].Responsibility != homes.NotResponsible {
 				reviews = append(reviews, newReview(notice))
 			}
 		}
 		return nil
 	})
 	return reviews, err
+}
+
+// isCorrectionDue reports whether a notice's correction waits only for its user's share. Another review would postpone
+// it again, and so rewrite the user's whole backlog after each change.
+func (w *worker) isCorrectionDue(n *logpb.Notice) bool {
+	return isCorrecting(n) && !n.GetHeld() && n.GetDue() > 0 && n.GetDue() <= w.cfg.Now().UnixMilli()
 }
 
 func newReview(n *logpb.Notice) *review { return &review{notification: &notification{notice: n}} }

@@ -104,10 +104,17 @@ func TestBacklogOfOneUserHidesNoDueNotice(t *testing.T) {
 	backlog := &logpb.Notices{} // of notifications to take back
 	for i := range maxStep + maxUserTasks {
 		conv := event.KeyedRoom("cyd", strconv.Itoa(i))
-		backlog.Put = append(backlog.Put, &logpb.Notice{User: "cyd", Conv: conv[:], Due: 1, Notified: []*logpb.Pos{{Origin: "aa.1", Seq: 1}}})
+		backlog.Put = append(backlog.Put, &logpb.Notice{
+			User:     "cyd",
+			Conv:     conv[:],
+			Due:      1,
+			Notified: []*logpb.Pos{{Origin: "aa.1", Seq: 1}},
+			Devices:  []string{correctionDevice},
+		})
 	}
 	r.do(room, &logpb.Command{Notices: backlog})
 	<-arrived
+	r.do(room, &logpb.Command{Notices: &logpb.Notices{Review: []string{"cyd"}}}) // as after a change of her settings
 	r.setQuiet("bob")
 	r.say(room, "bob?", "bob")
 	r.waitForNotice(room, "bob", func(n *logpb.Notice) bool { return n.GetDue() > 0 })
