@@ -77,6 +77,7 @@ func (p *peer) follow(r *region.Region, leadership shard.LeadershipFunc) {
 func (r *reader) read(ctx context.Context) {
 	delays := newDelays()
 	unavailable := 0 // consecutive attempts to which a node answered that its log is unavailable
+	wasDown := false // in the previous attempt
 	r.lastUp = time.Now()
 	r.hasWarned = false
 	defer r.markRestored()
@@ -120,9 +121,13 @@ func (r *reader) read(ctx context.Context) {
 			unavailable = 0
 		}
 
-		if time.Since(start) > 2*maxSilence {
+		// The delays of a past outage don't apply to this failure. A link that keeps connecting and failing backs off.
+		hadRecovered := wasDown && wasUp
+		if hadRecovered || time.Since(start) > 2*maxSilence {
 			delays.Reset()
 		}
+		wasDown = !wasUp
+
 		wait := delays.NextBackOff()
 		r.logFailure(wasUp, err, wait)
 		r.noteFailure(wasUp, err)
