@@ -154,7 +154,7 @@ var situations = map[string]func(*testing.T, *server, *client){
 		p.send(frame{"t": "goaway", "reason": "draining", "retry_ms": 200, "regions": []frame{{"name": "eu-west", "url": other.http.URL}}})
 		p.closeWith(1012, "draining")
 		_, cursor := other.welcome()
-		require.GreaterOrEqual(t, time.Since(at), 200*time.Millisecond)
+		requireWaited(t, at, 200*time.Millisecond)
 		require.Equal(t, us+":4", cursor)
 	},
 	"leaves a node that hangs": func(t *testing.T, s *server, c *client) {
@@ -188,7 +188,7 @@ var situations = map[string]func(*testing.T, *server, *client){
 		at := time.Now()
 		p.send(frame{"t": "error", "re": hello["id"], "code": "unavailable", "message": "your home region cannot be reached", "retry_ms": 300})
 		s.welcome()
-		require.GreaterOrEqual(t, time.Since(at), 300*time.Millisecond)
+		requireWaited(t, at, 300*time.Millisecond)
 	},
 	"ends when its token is revoked": func(t *testing.T, s *server, c *client) {
 		p, _ := s.welcome()
@@ -224,6 +224,15 @@ func sentFrame(f frame, seq int) frame {
 func (p *peer) waited(t *testing.T, at time.Time) {
 	t.Helper()
 	f := p.next("send")
-	require.GreaterOrEqual(t, time.Since(at), 200*time.Millisecond)
+	requireWaited(t, at, 200*time.Millisecond)
 	p.frames <- f
+}
+
+// timerSlack is how early a client's timer may fire. Node.js rounds its clock down to milliseconds, for example.
+const timerSlack = 5 * time.Millisecond
+
+// requireWaited checks that the client has waited for as long as the server asked at a given time.
+func requireWaited(t *testing.T, askedAt time.Time, delay time.Duration) {
+	t.Helper()
+	require.GreaterOrEqual(t, time.Since(askedAt), delay-timerSlack)
 }
