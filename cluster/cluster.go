@@ -210,6 +210,9 @@ func (c *Cluster) open(ctx context.Context) error {
 	if err := c.awaitShards(ctx); err != nil {
 		return err
 	}
+	if err := c.awaitSide(ctx); err != nil {
+		return err
+	}
 	close(c.opened)
 
 	if log := c.currentLog(); log != nil {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -15,7 +16,8 @@ import (
 
 // A region can end up with two logs: after a recovery that the earlier log has outlived, or if a voter has lost its
 // disk and bootstrapped a new log. So each node is on the side of one log, and gossip lists only the nodes of that
-// side. A voter is on the side of its own log. Any other node chooses a side, and remembers it.
+// side. A voter is on the side of its own log. Any other node chooses a side before it serves clients, and
+// remembers it.
 
 const (
 	// sideFile is the file in the log's directory that stores the node's side.
@@ -97,6 +99,28 @@ func (c *Cluster) chooseFirstSide() error {
 	}
 	c.cfg.Members.AwaitFirstJoin()
 	return c.updateSide()
+}
+
+// awaitSide waits until the voter manager has put a node without a log on a side. A node that has started before the
+// voters finds their leaders first. If it served clients then, it could still choose another log than theirs.
+func (c *Cluster) awaitSide(ctx context.Context) error {
+	members := c.cfg.Members
+	if members.IsFixed() {
+		return nil
+	}
+
+	for {
+		changed := members.Changed()
+		if self, _ := members.Find(c.cfg.Node); self.Side() != 0 || c.currentLog() != nil {
+			return nil
+		}
+
+		select {
+		case <-changed:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
 }
 
 // updateSide chooses this node's side, and publishes it.

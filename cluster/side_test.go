@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/gossip"
+	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -45,4 +46,21 @@ func TestNodeWithoutALogChoosesItsSide(t *testing.T) {
 		s.follow(x.nodes)
 		require.Equal(t, x.want, s.Log, x.name)
 	}
+}
+
+// The edge node starts before any log exists, and finds the leaders long before its first check.
+func TestNodeHasASideBeforeItServes(t *testing.T) {
+	withLink(t, func(t *testing.T, link *wan.WAN) {
+		r := newLinkedNodes(t, link, "a", "b", "c")
+		r.configure = func(cfg *Config) {
+			if cfg.Node == "edge" {
+				cfg.ManageInterval = 10 * time.Second
+			}
+		}
+
+		r.start("edge", "a", "b", "c")
+
+		edge, _ := r.found["edge"].Find("edge")
+		require.Equal(t, r.all["a"].logID().BootstrappedAt, edge.Side())
+	})
 }
