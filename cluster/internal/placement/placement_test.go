@@ -56,6 +56,8 @@ func TestNextChoosesTheMostUrgentSafeMove(t *testing.T) {
 		{"balance never crowds a zone", "a1 b2 c3 d3 e3 f3", "abc abd abe", ""},
 		{"a surplus replica leaves a crowded zone", "a1 b2 c3 d3", "abcd", "0: c>"},
 		{"a surplus replica on a lost voter goes first", "a b c d e!", "abcde", "0: e>"},
+		{"a surplus replica leaves a voter that is low on disk", "a b c d$", "Abcd abc", "0: d>"},
+		{"even if that crowds a zone", "a1 b1 c2 d3$", "abcd", "0: d>"},
 		{"a removal must leave a majority", "a> b c d- e-", "abcde", ""},
 	} {
 		t.Run(test.name, func(t *testing.T) {

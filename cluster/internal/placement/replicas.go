@@ -115,12 +115,10 @@ type rank [6]int
 
 func (l *layout) rank(m move) rank {
 	s := l.shards[m.shard]
-	var fromIsUp, fromLeads, fromReplicas, toReplicas int
+	var fromFitness, fromLeads, fromReplicas, toReplicas int
 	if m.from != none {
 		fromReplicas = l.voters[m.from].replicas
-		if l.voters[m.from].health.isUp() {
-			fromIsUp = 1
-		}
+		fromFitness = fitness(l.voters[m.from].health)
 		if m.from == s.leader {
 			fromLeads = 1
 		}
@@ -129,5 +127,18 @@ func (l *layout) rank(m move) rank {
 		toReplicas = l.voters[m.to].replicas
 	}
 
-	return rank{l.countUp(s), fromIsUp, l.crowding(m), toReplicas, -fromReplicas, fromLeads}
+	return rank{l.countUp(s), fromFitness, l.crowding(m), toReplicas, -fromReplicas, fromLeads}
+}
+
+// fitness ranks how well a voter can keep a replica. The target of a move may get its vote before it is found to be low
+// on disk. The shard then has a surplus replica, and removing any other would complete the abandoned move.
+func fitness(h Health) int {
+	switch h {
+	case Up:
+		return 2
+	case LowDisk:
+		return 1
+	default:
+		return 0
+	}
 }
