@@ -57,7 +57,7 @@ func (h homeOfAnn) moveWith(to string, meanwhile func(homeOfAnn)) error {
 	})
 }
 
-// addStandby writes what Standby.Prepare does to give ann the standby cc.
+// addStandby gives ann the standby cc as 1.1.0 does, which also records that as a move.
 func (h homeOfAnn) addStandby() {
 	for _, cmd := range []*logpb.Command{
 		{Moving: &logpb.Moving{User: "ann"}},
@@ -141,7 +141,7 @@ func TestMoveStaysRecordedIfTheStandbyIsPreparedMeanwhile(t *testing.T) {
 	h.addStandby()
 	require.NoError(t, h.Moves.MoveUser(t.Context(), "ann", "bb", func(s homes.Stage) {
 		if s == homes.Copying {
-			h.addStandby() // Standby.Prepare takes the move for an interrupted attempt of its own, and repeats that
+			h.addStandby() // 1.1.0 takes the move for an interrupted attempt of its own, and repeats that
 		}
 		if s == homes.Moving {
 			isMoving, err := h.shard.IsMoving(t.Context(), "ann")

@@ -179,7 +179,8 @@ func (m *Moves) moveFrom(
 		if err := m.announceHome(ctx, u); err != nil {
 			return err
 		}
-		// Until the announcement, Standby.Prepare may have taken the move for its own work, and recorded its end.
+		// Until the announcement, a leader that runs 1.1.0 or earlier may have taken the move for an interrupted
+		// attempt to add the standby, and recorded its end.
 		if err := m.recordMoveStart(ctx, user); err != nil {
 			return err
 		}

@@ -81,7 +81,7 @@ func (s *Standby) Prepare(ctx context.Context, jobs *job.Runner) {
 }
 
 // prepareShard assigns the standby to all users of a shard who do not have it and are not moving. If no standby is
-// configured, it removes their former standby. It also completes interrupted attempts.
+// configured, it removes their former standby.
 func (s *Standby) prepareShard(ctx context.Context, number int) error {
 	moving, err := s.moves.MovingUsers(ctx, number)
 	if err != nil {
@@ -91,33 +91,28 @@ func (s *Standby) prepareShard(ctx context.Context, number int) error {
 	preparing, ctx := errgroup.WithContext(ctx)
 	preparing.SetLimit(standbyAtOnce)
 	err = s.eachUserOf(ctx, s.name, number, func(u *logpb.UserHome) {
-		// The next home of a user with the standby is the standby. If such a user is moving, addStandby was
-		// interrupted.
-		needsChange := (u.GetNextHome() == s.standby) == moving[u.GetUser()]
-		if s.standby == "" {
-			needsChange = u.GetNextHome() != "" && !moving[u.GetUser()]
+		if u.GetNextHome() == s.standby || moving[u.GetUser()] {
+			return
 		}
 
-		if needsChange {
-			preparing.Go(func() error {
-				isMoving, err := s.shards[number].IsMoving(ctx, u.GetUser())
-				if err != nil || isMoving != moving[u.GetUser()] {
-					return err // a move has begun or ended meanwhile
-				}
+		preparing.Go(func() error {
+			isMoving, err := s.shards[number].IsMoving(ctx, u.GetUser())
+			if err != nil || isMoving {
+				return err // a move has begun meanwhile
+			}
 
-				change := s.addStandby
-				if s.standby == "" {
-					change = s.removeStandby
-				}
-				if err := change(ctx, u); err != nil {
-					return err
-				}
+			change := s.addStandby
+			if s.standby == "" {
+				change = s.removeStandby
+			}
+			if err := change(ctx, u); err != nil {
+				return err
+			}
 
-				job.ReportProgress(ctx)
-				retry.Sleep(ctx, standbyPause)
-				return nil
-			})
-		}
+			job.ReportProgress(ctx)
+			retry.Sleep(ctx, standbyPause)
+			return nil
+		})
 	})
 
 	if failed := preparing.Wait(); failed != nil {
@@ -128,21 +123,20 @@ func (s *Standby) prepareShard(ctx context.Context, number int) error {
 
 // addStandby assigns the standby to a user of this region. The standby region fills in the history of their
 // conversations afterward.
+//
+// The user's own shard gets the standby last, so Prepare finds and repeats an attempt that was interrupted anywhere.
 func (s *Standby) addStandby(ctx context.Context, u *logpb.UserHome) error {
-	if u.GetNextHome() != s.standby {
-		u = &logpb.UserHome{User: u.GetUser(), Home: s.name, NextHome: s.standby, Moves: u.GetMoves() + 1}
-	}
-
+	u = &logpb.UserHome{User: u.GetUser(), Home: s.name, NextHome: s.standby, Moves: u.GetMoves() + 1}
 	if err := s.moves.prepareMove(ctx, u); err != nil {
 		return err
 	}
-	if err := s.moves.recordMoveStart(ctx, u.GetUser()); err != nil {
-		return err
+
+	for _, sh := range append(s.shards.NotOfUser(u.GetUser()), s.shards.OfUser(u.GetUser())) {
+		if _, err := sh.Execute(ctx, &logpb.Command{MoveUser: u}); err != nil {
+			return fmt.Errorf("record the standby of %s: %w", u.GetUser(), err)
+		}
 	}
-	if err := s.moves.announceHome(ctx, u); err != nil {
-		return err
-	}
-	return s.moves.recordMoveEnd(ctx, u.GetUser())
+	return nil
 }
 
 // removeStandby removes the former standby of a user of this region.
