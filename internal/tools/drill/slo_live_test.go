@@ -177,8 +177,10 @@ func (c *conversation) count(w *world) (seen counts) {
 	for _, r := range w.regions {
 		seen.DownSeconds += c.downtime(r).Round(time.Second).Seconds()
 	}
+
 	slices.Sort(delays)
-	seen.Deliveries, seen.P99MS = float64(len(delays)), float64(delays[(len(delays)-1)*99/100].Milliseconds())
+	rank := (len(delays)*99 + 99) / 100 // from 1, and rounded up as in a report
+	seen.Deliveries, seen.P99MS = float64(len(delays)), float64(delays[rank-1].Milliseconds())
 	return seen
 }
 
