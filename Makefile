@@ -206,6 +206,10 @@ SAVE   ?=
 check-reports: ## compare SLO reports with what clients see during each fault of the drill (15 minutes, as root on Linux)
 	$(SLOW) check-reports -timeout 30m -faults '$(FAULTS)' $(if $(SAVE),-save testdata/reports)
 
+.PHONY: check-tour
+check-tour: ## run the drill of "Try Parley" (1 minute)
+	$(SLOW) check-tour
+
 .PHONY: check-narrow
 check-narrow: ## move messages and files over narrow or lossy links (15 minutes, as root on Linux)
 	$(SLOW) check-narrow -timeout 30m

@@ -88,7 +88,7 @@ func TestTourFindsAndMovesAUser(t *testing.T) {
 }
 
 func TestTourRunsADrill(t *testing.T) {
-	slowtest.Mark(t, "check-reports")
+	slowtest.Mark(t, "check-tour")
 	b := openRunbook(t)
 	t.Log(b.output(b.commands("tour-drill")))
 	require.FileExists(t, filepath.Join(b.dir, "drill.html"))

@@ -6,6 +6,8 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -92,6 +94,25 @@ func TestMakefileRunsEverySlowTest(t *testing.T) {
 	for _, p := range programtest.Programs {
 		for target := range strings.FieldsSeq(p.Only) {
 			assert.Regexp(t, `(?m)^`+target+`:.*## `, string(makefile), p.Name)
+		}
+	}
+}
+
+// A check passes its flags to each of its packages, and a test binary refuses a flag that it doesn't define.
+func TestCheckWithItsOwnFlagsHasOnePackage(t *testing.T) {
+	makefile, err := os.ReadFile("../../../Makefile")
+	require.NoError(t, err)
+	found, err := findSlowTests(os.DirFS("../../.."))
+	require.NoError(t, err)
+
+	recipes := regexp.MustCompile(`(?m)^\t.*\$\(SLOW\) '?(check-[\w-]+)(.*)`).FindAllStringSubmatch(string(makefile), -1)
+	require.Len(t, recipes, len(found))
+	for _, recipe := range recipes {
+		target, arguments := recipe[1], recipe[2]
+		for _, flag := range regexp.MustCompile(`[ ,]-([\w-]+)`).FindAllStringSubmatch(arguments, -1) {
+			if isOfGoTest := slices.Contains([]string{"parallel", "race", "timeout"}, flag[1]); !isOfGoTest {
+				assert.Len(t, found[target], 1, "the packages of %s, which passes -%s", target, flag[1])
+			}
 		}
 	}
 }
