@@ -155,32 +155,48 @@ const knownCause = "ParleyKnownCause"
 // causeSeries exists while a cause fires. It is 0 while Alertmanager holds the cause, and 1 once it has paged.
 const causeSeries = "parley:cause_paged"
 
-// knownCauses returns the rules for causeSeries and knownCause. They must follow the alerts in the same group, so that
-// they lag behind no cause.
-func (w *writer) knownCauses() []rule {
-	var records, alerts []rule
+// withKnownCauses returns a group of paging alerts, with the rules for causeSeries and knownCause between them.
+//
+// Prometheus evaluates and sends a group's rules in order, so each knownCause comes after its causes and before its
+// symptom. Alertmanager's wait isn't enough for that: if the symptom has fired in the last 15 minutes, its group may
+// still exist, and send a page just as the symptom arrives.
+func (w *writer) withKnownCauses(alerts []rule) []rule {
+	var all []rule
 	for _, p := range pagePolicies {
-		if isCause(p.alert) {
-			firing := fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", severity=%q}`, p.alert, page)
-			records = append(records, rule{
-				Record: causeSeries,
-				Expr: fmt.Sprintf("max by (region, node, to) (\n  %[1]s\n  and %[1]s offset %[2]s\n  or 0 * %[1]s\n)",
-					firing, w.time(w.wait(p))),
-				Labels: map[string]string{"cause": p.alert},
-			})
-		}
-
 		if len(p.causes) > 0 {
-			r := alert(knownCause, "none", w.knownCauseQuery(p), "",
-				"{{ $labels.cause }}{{ with $labels.region }} in {{ . }}{{ end }} explains "+p.alert,
-				"No action is needed. Alertmanager uses this alert to send one page for each fault.")
-			const peer = "{{ or $labels.to $labels.region }}" // the other end of a link, or else the region itself
-			r.Labels["symptom"], r.Labels["from"], r.Labels["to"] = p.alert, peer, peer
-			alerts = append(alerts, r)
+			all = append(all, w.knownCauseRule(p))
+		}
+		for _, r := range alerts {
+			if r.Alert == p.alert {
+				all = append(all, r)
+			}
+		}
+		if isCause(p.alert) {
+			all = append(all, w.causeRule(p))
 		}
 	}
+	return all
+}
 
-	return append(records, alerts...)
+// causeRule returns the rule that records causeSeries for a cause.
+func (w *writer) causeRule(p pagePolicy) rule {
+	firing := fmt.Sprintf(`ALERTS{alertname=%q, alertstate="firing", severity=%q}`, p.alert, page)
+	return rule{
+		Record: causeSeries,
+		Expr: fmt.Sprintf("max by (region, node, to) (\n  %[1]s\n  and %[1]s offset %[2]s\n  or 0 * %[1]s\n)",
+			firing, w.time(w.wait(p))),
+		Labels: map[string]string{"cause": p.alert},
+	}
+}
+
+// knownCauseRule returns the knownCause alert for a symptom.
+func (w *writer) knownCauseRule(p pagePolicy) rule {
+	r := alert(knownCause, "none", w.knownCauseQuery(p), "",
+		"{{ $labels.cause }}{{ with $labels.region }} in {{ . }}{{ end }} explains "+p.alert,
+		"No action is needed. Alertmanager uses this alert to send one page for each fault.")
+	const peer = "{{ or $labels.to $labels.region }}" // the other end of a link, or else the region itself
+	r.Labels["symptom"], r.Labels["from"], r.Labels["to"] = p.alert, peer, peer
+	return r
 }
 
 // knownCauseQuery returns the query for the causes of a symptom that fire, or that have ended so recently that the

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/goccy/go-yaml"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -52,6 +53,34 @@ func TestEachPagingAlertHasCausesOrSymptoms(t *testing.T) {
 	assert.ElementsMatch(t, paging, declared, "each alert that pages needs one entry in pagePolicies")
 }
 
+func TestSymptomIsMutedBeforeItIsSent(t *testing.T) {
+	cfg := pagingConfig(t)
+	var text bytes.Buffer
+	require.NoError(t, Write(&text, cfg))
+	var written file
+	require.NoError(t, yaml.Unmarshal(text.Bytes(), &written))
+	rules := written.Groups[len(written.Groups)-1].Rules
+
+	position := func(alert string) int {
+		return slices.IndexFunc(rules, func(r rule) bool { return r.Alert == alert })
+	}
+	for _, r := range (&writer{cfg}).nodes(page) {
+		require.NotEqual(t, -1, position(r.Alert), "%s is missing", r.Alert)
+	}
+
+	for _, p := range pagePolicies {
+		muted := slices.IndexFunc(rules, func(r rule) bool { return r.Labels["symptom"] == p.alert })
+		for _, c := range p.causes {
+			recorded := slices.IndexFunc(rules, func(r rule) bool { return r.Labels["cause"] == c.alert })
+			order := []int{position(c.alert), recorded, muted}
+			if sent := position(p.alert); sent >= 0 { // the objectives' alerts are in another group
+				order = append(order, sent)
+			}
+			assert.IsIncreasing(t, order, "%s explains %s", c.alert, p.alert)
+		}
+	}
+}
+
 func TestTheWaitsForAnOutageAddUpToUnder90Seconds(t *testing.T) {
 	w := &writer{pagingConfig(t)}
 	for _, p := range pagePolicies {
@@ -86,7 +115,7 @@ func TestKnownCausesLastAsLongAsTheirSymptoms(t *testing.T) {
 	programtest.Need(t, "promtool")
 	w := &writer{pagingConfig(t)}
 	var rules bytes.Buffer
-	require.NoError(t, writeYAML(&rules, "", file{[]group{{"causes", "30s", w.knownCauses()}}}))
+	require.NoError(t, writeYAML(&rules, "", file{[]group{{"causes", "30s", w.withKnownCauses(nil)}}}))
 	dir := t.TempDir()
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "rules.yml"), rules.Bytes(), 0o600))
 	tests, err := os.ReadFile("testdata/causes.yml")

@@ -60,7 +60,7 @@ func Write(out io.Writer, cfg Config) error {
 	w := &writer{Config: cfg}
 	pages := w.nodes(page)
 	if cfg.Receiver != "" {
-		pages = append(pages, w.knownCauses()...)
+		pages = w.withKnownCauses(pages)
 	}
 	f := file{Groups: []group{
 		{Name: "parley-objectives", Interval: w.time(step), Rules: slices.Concat(w.counts(), w.rates(), w.alerts())},

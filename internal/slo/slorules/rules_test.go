@@ -47,7 +47,7 @@ func TestEachAlertLeadsToASectionOfTheManual(t *testing.T) {
 	text, err := os.ReadFile("../../../docs/alerts.md")
 	require.NoError(t, err)
 	w := &writer{Config{Objectives: o}}
-	for _, r := range slices.Concat(w.alerts(), w.nodes(page), w.nodes(ticket), w.knownCauses()) {
+	for _, r := range slices.Concat(w.alerts(), w.nodes(page), w.nodes(ticket), w.withKnownCauses(nil)) {
 		if r.Alert == "" {
 			continue
 		}
