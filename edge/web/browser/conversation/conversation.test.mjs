@@ -196,6 +196,20 @@ test('replies to a message are a thread beside the conversation, and a deleted m
   assert.deepEqual(world.conversations.get(id).events.slice(-1).map(({ kind, from }) => [kind, from]), [['delete', 'alice']]);
 });
 
+test('an owner who isn’t on the first page of members can delete a message and ban its sender', async () => {
+  const crowd = Array.from({ length: 200 }, (_, i) => `aaron${i}`);
+  for (const user of crowd) world.homes[user] = 'eu-west';
+  const { id } = world.create('alice', { kind: 'room', name: 'Crowded', members: ['bob', ...crowd] });
+  world.send('bob', id, { text: 'Buy now' });
+  await alice.choose('Crowded');
+  await alice.message('Buy now').hover();
+  await alice.message('Buy now').locator('.more-button').click();
+  await alice.page.getByRole('menuitem', { name: 'Report message…' }).waitFor();
+  const entries = await alice.page.getByRole('menuitem').allTextContents();
+  await alice.page.keyboard.press('Escape');
+  assert.deepEqual(entries.slice(-2), ['Ban from room…', 'Delete message…']);
+});
+
 test('a conversation opens at the first unread message, and later at the last scroll position', async () => {
   const { id, send, read } = room('Places');
   for (let n = 1; n <= 40; n++) send('bob', `message ${n}`);

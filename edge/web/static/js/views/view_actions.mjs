@@ -133,8 +133,8 @@ export class Actions {
     ], [
       canPost && mine && item.text && !item.forwarded && ['pencil', 'Edit message', () => view.composer.edit(item)],
       can && !mine && ['flag', 'Report message…', ask('report', item)],
-      c.member && !c.direct && !mine && c.owner(client.me) && ['ban', 'Ban from room…', ask('confirmBan', from), 'danger'],
-      can && (mine || c.owner(client.me)) && ['trash', 'Delete message…', () => this.#delete(item), 'danger'],
+      c.isOwned && !mine && ['ban', 'Ban from room…', ask('confirmBan', from), 'danger'],
+      can && (mine || c.isOwned) && ['trash', 'Delete message…', () => this.#delete(item), 'danger'],
     ]];
     const reactions = REACTIONS.map((text) => [text, `React with ${text}`, () => this.react(id, text)]);
     const quick = can && c.isActive ? [...reactions, [icon('plus'), 'Add reaction', () => this.#choose(item)]] : [];
