@@ -185,6 +185,22 @@ for (const [name, prepare] of Object.entries({
   });
 }
 
+test('a mention that an edit has added still counts after a jump past it', async () => {
+  const room = new Room();
+  const [lastRead] = room.fill(150).slice(-1);
+  const ref = room.fill(350)[50];
+  room.post({ kind: 'edit', ref, mentions: ['alice'] });
+  await room.open({ read: `${US}:150`, unread: { messages: 350, edited: { mentions: 1 } } });
+  room.client.seen(room.c, room.item(lastRead).event);
+
+  await room.page('toEnd', { skipsUnread: false });
+  for (let i = 0; i < 3; i++) { // until the messages between the two pages are looked up
+    room.client.seen(room.c, room.items.at(-1).event, room.items.at(-1).event);
+    await room.serve();
+  }
+  assert.deepEqual(room.c.counter.total, { messages: 349, mentions: 1, more: false });
+});
+
 test('a later edit in a page doesn’t mark the messages before it as read', async () => {
   const room = Object.assign(new Room(), { isLinked: true });
   const ids = room.fill(700);

@@ -243,6 +243,7 @@ export class Pages {
     for (const event of page.events) if (event.from === me) this.client.outbox.settle(event.key, event);
     if (this.client.outbox.of(c.id).length > 0) this.client.sender.flush(); // an edit may have waited for one of them
     c.expire();
+    c.counter.edits.addAll(c.log.all, me, c.read); // a jump may replace the log before its unread messages are counted
     c.recount(me);
   }
 
