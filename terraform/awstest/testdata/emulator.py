@@ -19,6 +19,7 @@ from moto.moto_server.werkzeug_app import DomainDispatcherApplication
 from moto.server import main
 from moto.servicequotas.models import ServiceQuotasBackend
 from moto.ssm.models import SimpleSystemManagerBackend
+from werkzeug.serving import WSGIRequestHandler
 
 
 def note(line):
@@ -167,6 +168,14 @@ def create_vpc(self, *args, create=VPCBackend.create_vpc, **options):
         while setting("hold") is not None:
             time.sleep(0.1)
     return vpc
+
+
+@method_of(WSGIRequestHandler)
+def send_response(self, *args, send=WSGIRequestHandler.send_response):
+    """Buffers the headers, so that they arrive with the body. On a busy machine, the AWS SDK for Go can otherwise close
+    the connection between the two, and retry a request that has succeeded. Terraform then runs into its own lock."""
+    self.wfile = self.connection.makefile("wb")
+    send(self, *args)
 
 
 def is_down(environ):
