@@ -31,6 +31,7 @@ type conversation struct {
 	// a list or from the first event of each origin.
 	mayHaveGaps bool
 	stamps      map[string]event.Stamp // stamp of the last event of each origin
+	joinedAt    event.Stamp            // stamp of the latest delivered join that names this user
 
 	catchUp
 	stall
@@ -196,8 +197,13 @@ func (c *Client) deliver(s *conversation, e *event.Event) {
 	}
 
 	s.mayHaveGaps = s.mayHaveGaps && !s.isLiveKnown
-	// After a leave that names this user, only a join can follow.
-	c.update(s, s.delivered.With(e.Origin, e.Seq), e.Kind == event.KindLeave && c.namesSelf(e))
+	if e.Kind == event.KindJoin && c.namesSelf(e) {
+		s.joinedAt = s.joinedAt.Max(e.Stamp)
+	}
+
+	// A leave can arrive from another region after a later join, and then the user remains a member.
+	hasLeft := e.Kind == event.KindLeave && c.namesSelf(e) && e.Stamp.Compare(s.joinedAt) > 0
+	c.update(s, s.delivered.With(e.Origin, e.Seq), hasLeft)
 }
 
 // namesSelf reports whether a join or leave names this user.

@@ -201,6 +201,26 @@ func TestRejoinedConversationResumes(t *testing.T) {
 	})
 }
 
+// Two regions undo the same join, and one of them adds the user back before the other's leave arrives.
+func TestLeaveThatSortsBeforeTheUsersJoinKeepsTheCursor(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		p, _ := s.welcome(listing(about(convA, nil)))
+		change := func(kind, origin string, seq uint64, ts int64) {
+			e := ev(convA, origin, seq)
+			e.Kind, e.Text, e.Stamp = kind, "alice", event.Stamp{TS: ts}
+			p.send(frames(e)...)
+			synctest.Wait()
+		}
+
+		change(event.KindJoin, east, 1, 20)
+		change(event.KindLeave, west, 1, 10)
+		require.Equal(t, cursor(1, 1), c.Cursors()[convA])
+
+		change(event.KindLeave, west, 2, 30)
+		require.Empty(t, c.Cursors())
+	})
+}
+
 // A conversation that the user has joined again may be announced with a head below that from an earlier connection.
 // Repeated events are no violation, and are not delivered again.
 func TestAnnouncementBehindTheClientsCursor(t *testing.T) {
