@@ -43,11 +43,7 @@ func (s *Subscriber) announceJoinLocked(lc *localConversation, info *state.Conve
 	}
 
 	s.endJoinsLocked(frame)
-	// A snapshot raises a conversation's head without events, so the hub's head can be lower. The rows that fill that
-	// gap are new to the other members, but this user's announcement already covers them.
-	if !lc.head.Covers(info.Head) {
-		s.setPositionLocked(lc.id, &replayPosition{cursor: info.Head})
-	}
+	s.startAfterLocked(lc, info.Head)
 }
 
 // sendAnnouncementLocked queues the announcement that a replay position has held back.

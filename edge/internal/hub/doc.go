@@ -27,8 +27,8 @@
 //     MiB. The hub stops queueing for the session, which reads the missing events from the state. If it has missed more
 //     than 1,000 events, or the next one is out of reach in an outage, the client gets a gap frame instead. The queue
 //     paces the replay, so that the live events of other conversations don't wait for all of it.
-//   - A session is ahead if its client came from a region that had more events. The hub skips those events when they
-//     arrive.
+//   - A session is ahead if its client came from a region that had more events, or was told a head that a snapshot had
+//     raised. The hub skips those events when they arrive.
 //
 // The hub queues a whole batch of rows under its lock, releases the lock, and then writes once to each socket without
 // blocking.

@@ -264,6 +264,9 @@ func (h *Hub) addConversationsLocked(shard int, a commitlog.UserConversations) {
 			continue
 		}
 		s.hasAnswered[shard] = true
+		for _, c := range a.Conversations {
+			s.startAfterLocked(u.conversations[c.ID], c.Head)
+		}
 		s.answeredViews = append(s.answeredViews, a.Conversations...)
 		s.checkListedLocked()
 	}

@@ -105,6 +105,44 @@ func (r *slowRecorder) Write(batch []*sendqueue.Message) error {
 	return r.recorder.Write(batch)
 }
 
+func TestNewSessionGetsNoEventThatItsWelcomeCovers(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		h, conv := newTestHub(), event.NewRoom()
+		apply := func(origin string, seq uint64) {
+			e := &event.Event{Conv: conv, Origin: origin, Seq: seq, Kind: event.KindMessage}
+			h.Apply(0, commitlog.Batch{Rows: []*state.Row{{Change: &state.EventAdded{Event: e}}}})
+			synctest.Wait()
+		}
+		alice := &user{name: "alice", conversations: make(map[event.Conv]*localConversation)}
+		h.users[alice.name] = alice
+		toFirst, toSecond := &recorder{}, &recorder{}
+		alice.sessions = []*Subscriber{newTestSubscriber(t, h, alice.name, toFirst, false)}
+		h.addLocalMemberLocked(0, alice, conv, event.ConvRoom, nil)
+
+		// A snapshot has raised the head to 2, and those events arrive only after the second session has started.
+		second := newTestSubscriber(t, h, alice.name, toSecond, false)
+		second.hasAnswered[0], second.onListed = false, func([]*state.View) {}
+		alice.sessions = append(alice.sessions, second)
+		head := event.Cursor(nil).With("old.1", 2)
+		views := []*state.View{{ID: conv, Kind: event.ConvRoom, Head: head}}
+		answer := commitlog.UserConversations{User: alice.name, Conversations: views}
+		h.Apply(0, commitlog.Batch{Conversations: []commitlog.UserConversations{answer}})
+
+		apply("new.1", 1)
+		listed := []*wire.Conversation{{ID: conv}}
+		second.SetHeads(listed)
+		require.Equal(t, head.With("new.1", 1), listed[0].Head)
+
+		for seq := range uint64(3) {
+			apply("old.1", seq+1)
+		}
+		_, frames, _ := toFirst.counts()
+		require.Equal(t, 4, frames, "all four events")
+		_, frames, _ = toSecond.counts()
+		require.Equal(t, 2, frames, "the two events beyond the head")
+	})
+}
+
 // A large room takes few goroutines and fewer writes than events, and members who do not read delay nobody for long.
 func TestLargeRoomIsPaced(t *testing.T) {
 	for _, stalled := range []int{0, limits.LargeRoom} {

@@ -106,6 +106,14 @@ func (s *Subscriber) setPositionLocked(id event.Conv, p *replayPosition) {
 	}
 }
 
+// startAfterLocked makes live delivery start after the head that a welcome or an announcement names. A snapshot raises
+// that head without events, so the hub's can be lower. The rows that fill the gap are new only to earlier sessions.
+func (s *Subscriber) startAfterLocked(lc *localConversation, head event.Cursor) {
+	if !lc.head.Covers(head) {
+		s.setPositionLocked(lc.id, &replayPosition{cursor: head})
+	}
+}
+
 // endConversationLocked ends a conversation after the latest event, because the user is no longer a member.
 func (s *Subscriber) endConversationLocked(lc *localConversation) {
 	p := s.positions[lc.id]

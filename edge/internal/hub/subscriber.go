@@ -221,8 +221,10 @@ func (s *Subscriber) SetHeads(listed []*wire.Conversation) {
 		if lc := s.hub.conversations[c.ID]; lc != nil {
 			c.Head = lc.head
 		}
-		if p := s.positions[c.ID]; p != nil {
+		if p := s.positions[c.ID]; p != nil && p.isBehind {
 			c.Head = p.cursor
+		} else if p != nil { // live events don't advance the cursor of a session that is ahead
+			c.Head = c.Head.Max(p.cursor)
 		}
 
 		if c.Head.Equal(counted) || (c.Unread == nil && c.Read.Covers(c.Head)) {
