@@ -75,6 +75,14 @@ func (r *run) mayBeErased(user string) bool {
 	})
 }
 
+// mayBePartlyErased reports whether a fault has interrupted an erasure of a user. Until it is repeated, some regions
+// and some kinds of data may be erased, and others not.
+func (r *run) mayBePartlyErased(user string) bool {
+	return slices.ContainsFunc(r.erasures, func(d *decision) bool {
+		return d.step.Args[0] == user && d.outcome == unknown
+	})
+}
+
 // checkNotErased reports a violation if the actor, whose password has just worked, should no longer have one.
 func (c *call) checkNotErased() {
 	for _, d := range c.erasures {

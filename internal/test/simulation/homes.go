@@ -135,7 +135,7 @@ func (c *call) recordScreens(selects func(User) bool) *screens {
 		if err = cmp.Or(err, c.checkAnswered(all)); err != nil {
 			return err
 		}
-		s.users = slices.DeleteFunc(all, func(u User) bool { return !selects(u) })
+		s.users = slices.DeleteFunc(all, func(u User) bool { return !selects(u) || c.mayBePartlyErased(u.Name) })
 		s.seen, err = c.observeScreens(ctx, s.users)
 		return err
 	}) != nil {

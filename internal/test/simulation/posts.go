@@ -104,6 +104,7 @@ func (p *post) stateOf(ctx context.Context, u reader, copies []*event.Event) (st
 // checkPost returns the violation for a post in a state, if there is one.
 func (r *run) checkPost(p *post, witness, state string) []Violation {
 	mustBeGone, mayBeGone := r.isGone(p)
+	mayLackFile := p.mayLackFile || r.mayBePartlyErased(p.author())
 	r.noteIf(mustBeGone, stakeDeleted)
 	r.noteIf(mustBeGone && len(p.frame.Data) > 0, stakeDeletedData)
 
@@ -112,7 +113,7 @@ func (r *run) checkPost(p *post, witness, state string) []Violation {
 	case state == postDoubled || state == postAltered:
 	case state == postMissing && p.isSafe():
 	case state == postEmpty && !mayBeGone:
-	case state == postWithoutFile && !mustBeGone && p.isSafe() && !p.mayLackFile:
+	case state == postWithoutFile && !mustBeGone && p.isSafe() && !mayLackFile:
 	case (state == postIntact || state == postWithoutFile) && mustBeGone:
 		v.Promise = deletedForGood
 	default:
