@@ -31,7 +31,6 @@ type conversation struct {
 	// a list or from the first event of each origin.
 	mayHaveGaps bool
 	stamps      map[string]event.Stamp // stamp of the last event of each origin
-	joinedAt    event.Stamp            // stamp of the latest delivered join that names this user
 
 	catchUp
 	stall
@@ -197,13 +196,26 @@ func (c *Client) deliver(s *conversation, e *event.Event) {
 	}
 
 	s.mayHaveGaps = s.mayHaveGaps && !s.isLiveKnown
-	if e.Kind == event.KindJoin && c.namesSelf(e) {
-		s.joinedAt = s.joinedAt.Max(e.Stamp)
-	}
-
-	// A leave can arrive from another region after a later join, and then the user remains a member.
-	hasLeft := e.Kind == event.KindLeave && c.namesSelf(e) && e.Stamp.Compare(s.joinedAt) > 0
+	hasLeft := e.Kind == event.KindLeave && c.namesSelf(e)
 	c.update(s, s.delivered.With(e.Origin, e.Seq), hasLeft)
+	if hasLeft && e.From != c.user {
+		c.confirmRemoval(s)
+	}
+}
+
+// confirmRemoval asks whether the user is still a member, because a removal can arrive after it has lost to a change
+// in another region. If the request fails, the next event or welcome corrects hasLeft.
+func (c *Client) confirmRemoval(s *conversation) {
+	f := &wire.Info{ID: c.newID(), Conv: s.id}
+	r := &request{id: f.ID, msg: wire.AppendClient(nil, f), isThrottled: true}
+	r.answer = func(f wire.ServerFrame, err error) {
+		// With any other head, the answer is outdated, or an event or announcement follows.
+		info, err := replyAs[*wire.Conversation](f, err)
+		if err == nil && info.Head.Equal(s.delivered) {
+			c.update(s, s.delivered, false)
+		}
+	}
+	c.putUnbounded(r)
 }
 
 // namesSelf reports whether a join or leave names this user.

@@ -201,24 +201,38 @@ func TestRejoinedConversationResumes(t *testing.T) {
 	})
 }
 
-// Two regions undo the same join, and one of them adds the user back before the other's leave arrives.
-func TestLeaveThatSortsBeforeTheUsersJoinKeepsTheCursor(t *testing.T) {
-	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
-		p, _ := s.welcome(listing(about(convA, nil)))
-		change := func(kind, origin string, seq uint64, ts int64) {
-			e := ev(convA, origin, seq)
-			e.Kind, e.Text, e.Stamp = kind, "alice", event.Stamp{TS: ts}
-			p.send(frames(e)...)
-			synctest.Wait()
-		}
+// A removal from another region may have lost to a later join, which an earlier process may have received.
+func TestServerDecidesWhetherARemovalEndsTheCursor(t *testing.T) {
+	for name, x := range map[string]struct {
+		head   event.Cursor // in the answer; nil for not_found
+		isKept bool
+	}{
+		"still a member":         {head: cursor(1, 1), isKept: true},
+		"removed":                {},
+		"an answer from earlier": {head: cursor(0, 1)},
+		"added back since":       {head: cursor(1, 3)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			play(t, nil, func(t *testing.T, s *server, c *Client, r *record) {
+				p, _ := s.welcome(listing(about(convA, cursor(0, 1))))
+				leave := ev(convA, west, 1)
+				leave.Kind, leave.Text = event.KindLeave, "alice"
+				p.send(frames(leave)...)
 
-		change(event.KindJoin, east, 1, 20)
-		change(event.KindLeave, west, 1, 10)
-		require.Equal(t, cursor(1, 1), c.Cursors()[convA])
+				id := next[*wire.Info](p).ID
+				if x.head == nil {
+					p.send(&wire.Error{Re: id, Code: wire.CodeNotFound, Message: "conv: not a member"})
+				} else {
+					p.send(&wire.Conversation{Re: id, ID: convA, Kind: event.ConvRoom, Head: x.head})
+				}
+				synctest.Wait()
 
-		change(event.KindLeave, west, 2, 30)
-		require.Empty(t, c.Cursors())
-	})
+				_, isKept := c.Cursors()[convA]
+				require.Equal(t, x.isKept, isKept)
+				require.Empty(t, r.notices)
+			})
+		})
+	}
 }
 
 // A conversation that the user has joined again may be announced with a head below that from an earlier connection.

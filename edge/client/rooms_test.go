@@ -53,6 +53,7 @@ func TestLateAnswerToAJoinThatWasGivenUpAnnouncesTheRoom(t *testing.T) {
 		leave := ev(room, east, 1)
 		leave.Kind, leave.Text = event.KindLeave, "alice"
 		p.send(frames(leave)...)
+		p.send(&wire.Error{Re: next[*wire.Info](p).ID, Code: wire.CodeNotFound, Message: "conv: not a member"})
 
 		ctx, giveUp := context.WithCancel(t.Context())
 		result := make(chan error)
