@@ -150,6 +150,7 @@ func planCases(size int) []planCase {
 		c("restore_heads", 1, huge, "a.1"),
 		c("restore_heads", 0, huge, "a.0"),
 		c("restore_marks", 10, small),
+		c("restore_member_events", page, huge, "a.0", mid, mid+page),
 		c("restore_members", 10, small),
 		c("restore_older", page, huge, mid, "{a.0,a.1}", []int{mid, mid}, page),
 		c("restore_records", page, 0, key(mid), key(size), page),

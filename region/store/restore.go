@@ -245,6 +245,9 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 	events := 0
 	var bad error
 	if !logpb.ToCursor(own.GetHeads()).Covers(heads) || len(own.GetGaps()) > 0 {
+		if err := w.restoreLeaves(ctx, c.id, own, heads); err != nil {
+			return 0, err
+		}
 		events, bad = w.restoreEvents(ctx, c.id, own, heads)
 		if bad != nil && !isBadData(bad) {
 			return events, bad

@@ -285,6 +285,17 @@ func membershipsIn(e *event.Event) []*logpb.Membership {
 	return memberships
 }
 
+// TrackMemberships applies a join or leave to latest, which has the latest membership of each user. The events may come
+// in any order.
+func TrackMemberships(latest map[string]*logpb.Membership, e *event.Event) {
+	for _, m := range membershipsIn(e) {
+		user := m.GetMember().GetUser()
+		if old := latest[user]; old == nil || membershipPlace(old).Before(membershipPlace(m)) {
+			latest[user] = m
+		}
+	}
+}
+
 // updateMemberships stores the received memberships that are later than the stored ones. Before that, it requests the
 // earlier events of returning authors, and sends snapshots to the regions that need a replica from now on.
 func (t *txn) updateMemberships(c *conversation, received []*logpb.Membership) error {

@@ -83,10 +83,12 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 	}
 
 	// The home regions that the sender names will get the leave event. If this snapshot overtook that event, the users'
-	// clients would never receive the event.
+	// clients would never receive the event. In a restore, the log that would have sent the event is lost.
 	informed := []string{from}
-	for _, membership := range snapshot.GetMemberships() {
-		informed = union(informed, []string{membership.GetMember().GetHome(), membership.GetNextHome()})
+	if t.version < VersionRestoredLeaves || !t.isRestoringConversation() {
+		for _, membership := range snapshot.GetMemberships() {
+			informed = union(informed, []string{membership.GetMember().GetHome(), membership.GetNextHome()})
+		}
 	}
 	if err := t.sendLeaves(c, later, informed...); err != nil {
 		return err

@@ -14,6 +14,7 @@ import (
 //     records, because the database usually contains those events already, and a room's owners aren't known until then.
 //   - A conversation is restored even if the region has no member in it, so that deletions reach its content. The
 //     leaves and deletions that have arrived first still apply (replica_former.go).
+//   - A room's final leaves come before its events, so that a restored join doesn't readmit a former member.
 //   - Restored leaves and bans end the memberships that were granted without knowing of them.
 
 // restoreFromDatabase writes what the region's database has kept from a lost log. It skips what the log has already.

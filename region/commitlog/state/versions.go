@@ -298,4 +298,6 @@ const (
 	// versionErasedReporters is the first version that erases the texts that a reporter has decrypted in a room that
 	// was deleted since.
 	versionErasedReporters = 9
+	// VersionRestoredLeaves is the first version in which a restore applies a room's leaves before its events.
+	VersionRestoredLeaves = 9
 )
