@@ -31,8 +31,7 @@ func (c *Cluster) CheckHealth() error {
 }
 
 // SharedVersion returns the version of the entries that this node writes as a leader: the highest that all voters can
-// read, as far as it knows. After a start the version is low until the node has heard from each voter. That takes a
-// few seconds, or until an absent voter returns.
+// read, as far as it knows. After a start the version is low until gossip has listed each voter.
 func (c *Cluster) SharedVersion() uint32 {
 	shared := c.sharedVersion.Load()
 	return min(shared, cmp.Or(c.cfg.MaxEntryVersion, shared))

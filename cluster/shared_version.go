@@ -8,6 +8,16 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
+// followVersions updates the shared version without waiting for the next check, which may come after a new region's
+// first clients. It returns a channel that is closed when gossip has news.
+func (m *voterManager) followVersions() (changed <-chan struct{}, err error) {
+	changed = m.cluster.cfg.Members.Changed()
+	if log := m.cluster.currentLog(); log != nil {
+		err = m.updateSharedVersion(log)
+	}
+	return changed, err
+}
+
 // updateSharedVersion determines the highest version of entries that all voters of all shards can read. This node
 // writes that version as a leader.
 func (m *voterManager) updateSharedVersion(log *commitlog.Log) error {

@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -22,4 +23,16 @@ func TestSharedVersionIsWhatAllVotersRead(t *testing.T) {
 	require.Equal(t, uint32(state.Version), m.sharedVersionOf([]commitlog.Voter{a, b}), "a is away, and reads what it read")
 	m.cluster = there(gossip.Node{Name: "a"})
 	require.Equal(t, uint32(1), m.sharedVersionOf([]commitlog.Voter{a, b}), "a is back with an older program")
+}
+
+// A new region would otherwise refuse most features to its first clients, and judge their commands by old rules.
+func TestNewRegionUsesTheNewestVersionBeforeItsFirstCheck(t *testing.T) {
+	t.Parallel()
+	r := newNodes(t, "a", "b", "c")
+	r.configure = func(cfg *Config) { cfg.ManageInterval = 1_000 * time.Hour }
+	r.start(r.first...)
+
+	for name, c := range r.all {
+		eventually(t, name+" knows the version of every voter", func() bool { return c.SharedVersion() == state.Version })
+	}
 }

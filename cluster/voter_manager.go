@@ -36,9 +36,15 @@ type voterManager struct {
 
 // run manages the voter until ctx ends.
 func (m *voterManager) run(ctx context.Context) {
+	changed, err := m.followVersions()
 	for tick := clock.Tick(m.cluster.cfg.ManageInterval); ; {
-		var err error
+		if isUnexpected(err) && ctx.Err() == nil {
+			m.cluster.cfg.Logger.Warn("cannot manage this node's commit log", "err", err)
+		}
+
 		select {
+		case <-changed:
+			changed, err = m.followVersions()
 		case <-tick:
 			err = m.check(ctx)
 			tick = clock.Tick(m.cluster.cfg.ManageInterval)
@@ -46,10 +52,6 @@ func (m *voterManager) run(ctx context.Context) {
 			err = m.manageMove(ctx)
 		case <-ctx.Done():
 			return
-		}
-
-		if isUnexpected(err) && ctx.Err() == nil {
-			m.cluster.cfg.Logger.Warn("cannot manage this node's commit log", "err", err)
 		}
 	}
 }
