@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/jackc/pgx/v5"
 
@@ -55,6 +56,9 @@ func (w *writer) restoreEvents(
 					continue
 				}
 
+				if err := w.narrowBefore(ctx, e.Event); err != nil {
+					return events, err
+				}
 				if e.Seq > max(heads.Get(e.Origin), seen.Get(e.Origin))+1 {
 					lost := &logpb.LostEvents{Conv: conv[:], Heads: []*logpb.Pos{{Origin: e.Origin, Seq: e.Seq - 1}}}
 					items = append(items, &logpb.ReplicationItem{Lost: lost})
@@ -128,14 +132,40 @@ func (s *Store) decodeEvent(e storedEvent, before event.Cursor) error {
 		*e.Event = *e.Emptied()
 	}
 
-	isByServer := e.Kind == event.KindJoin || (e.ChangesRoom() && e.Key == e.ID().String())
-	if isByServer && len(e.Basis) == 0 { // with a basis, Before is stored in the database
+	if infersBefore(e.Event) {
 		e.Before = slices.Clone(before)
 	}
 	if err := cmp.Or(e.damage, e.Check()); err != nil {
 		return badDataError{fmt.Errorf("event %s: %w", e.ID(), err)}
 	}
 	return nil
+}
+
+// infersBefore reports whether an event needs a Before that the database lacks. It stores one only with a basis.
+func infersBefore(e *event.Event) bool {
+	isByServer := e.Kind == event.KindJoin || (e.ChangesRoom() && e.Key == e.ID().String())
+	return isByServer && len(e.Basis) == 0
+}
+
+// narrowBefore removes the log's later events from an inferred Before. The log may have accepted or fetched some since
+// the recovery, and a join would mark them as read.
+func (w *writer) narrowBefore(ctx context.Context, e *event.Event) (err error) {
+	if !infersBefore(e) {
+		return nil
+	}
+
+	for _, head := range slices.Clone(e.Before) {
+		isLater := func(seq uint64) bool {
+			own, readErr := w.shard.Event(ctx, e.Conv, event.ID{Origin: head.Origin, Seq: seq})
+			err = cmp.Or(err, readErr)
+			return own != nil && e.Place().Before(own.Place())
+		}
+		if isLater(head.Seq) {
+			earlier := sort.Search(int(head.Seq), func(i int) bool { return isLater(uint64(i) + 1) })
+			e.Before = e.Before.With(head.Origin, uint64(earlier))
+		}
+	}
+	return err
 }
 
 // hasLostContent reports whether an event from the database was deleted or has expired. Its row has no mark for that,

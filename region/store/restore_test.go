@@ -92,3 +92,31 @@ func testBack(t *testing.T, url string) {
 	require.True(t, upto.Covers(event.Cursor{{Origin: read.Origin, Seq: read.Seq}}))
 	us.say(young, "ann", "and on")
 }
+
+// The database doesn't store which events preceded the join of a direct conversation or a group.
+func TestRestoredJoinMarksNoLaterMessageAsRead(t *testing.T) {
+	t.Parallel()
+	us, backup := newStoredRegion(t)
+	dm := event.Direct("ann", "ben")
+	create := &logpb.Command{CreateConversation: &logpb.ConversationChange{
+		Conv: dm[:], By: "ann", Kind: event.ConvDM,
+		Members: []*logpb.Member{
+			{User: "ann", Home: us.Name(), Role: event.RoleMember},
+			{User: "ben", Home: us.Name(), Role: event.RoleMember},
+		},
+	}}
+	us.do(dm, create)
+	us.flush()
+
+	us.restore(backup)
+	us.do(dm, create)
+	unread := us.say(dm, "ann", "since the recovery")
+	st := us.open()
+	us.restored(st)
+	require.NoError(t, st.Close())
+
+	require.Len(t, us.eventTexts(dm), 3, "both joins, and the message")
+	upto, err := us.ShardOf(dm).ReadUpTo(t.Context(), dm, "ben")
+	require.NoError(t, err)
+	require.Less(t, upto.Get(unread.Origin), unread.Seq)
+}
