@@ -58,7 +58,8 @@ func (s *Store) finalLeaves(
 			}
 
 			for _, e := range events {
-				if s.decodeEvent(e, nil) == nil { // restoreEvents reports the others
+				// Members aren't encrypted, so a missing key hides no leave. restoreEvents reports damaged events.
+				if e.damage == nil && e.Check() == nil {
 					state.TrackMemberships(latest, e.Event)
 				}
 			}

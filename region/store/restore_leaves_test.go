@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/keyringtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -98,4 +99,22 @@ func TestRestoredLeaveReachesTheFormerMembersHome(t *testing.T) {
 	require.Len(t, sent, 1)
 	require.Equal(t, "eve", sent[0].GetMember().GetUser())
 	require.True(t, sent[0].GetLeft())
+}
+
+// A restore stops at the first event that it can't decrypt, but has written the earlier messages by then.
+func TestLeavesAreFoundWithoutTheirEncryptionKey(t *testing.T) {
+	t.Parallel()
+	us, _ := newStoredRegion(t)
+	us.cfg.Keyring = keyringtest.New(t, 1)
+	room := us.room("ann", "ben")
+	us.changeMember(room, "ann", "ben", false)
+	last := us.say(room, "ann", "the text")
+	us.flush()
+	require.Empty(t, readableSecrets(t, us.cfg.URL, us.Name()))
+
+	heads := event.Cursor{{Origin: last.Origin, Seq: last.Seq}}
+	leaves, err := us.idleStore(keyringtest.New(t, 2)).finalLeaves(t.Context(), room, nil, heads)
+	require.NoError(t, err)
+	require.Len(t, leaves, 1)
+	require.Equal(t, "ben", leaves[0].GetMember().GetUser())
 }
