@@ -56,7 +56,7 @@ func (w *writer) restoreEvents(
 					continue
 				}
 
-				if err := w.narrowBefore(ctx, e.Event); err != nil {
+				if err := w.narrowBefore(ctx, e.Event, stored); err != nil {
 					return events, err
 				}
 				if e.Seq > max(heads.Get(e.Origin), seen.Get(e.Origin))+1 {
@@ -148,8 +148,9 @@ func infersBefore(e *event.Event) bool {
 }
 
 // narrowBefore removes the log's later events from an inferred Before. The log may have accepted or fetched some since
-// the recovery, and a join would mark them as read.
-func (w *writer) narrowBefore(ctx context.Context, e *event.Event) (err error) {
+// the recovery, and a join would mark them as read. An event above stored, the heads of the database, is later whatever
+// its stamp says.
+func (w *writer) narrowBefore(ctx context.Context, e *event.Event, stored event.Cursor) (err error) {
 	if !infersBefore(e) {
 		return nil
 	}
@@ -158,7 +159,7 @@ func (w *writer) narrowBefore(ctx context.Context, e *event.Event) (err error) {
 		isLater := func(seq uint64) bool {
 			own, readErr := w.shard.Event(ctx, e.Conv, event.ID{Origin: head.Origin, Seq: seq})
 			err = cmp.Or(err, readErr)
-			return own != nil && e.Place().Before(own.Place())
+			return own != nil && (seq > stored.Get(head.Origin) || e.Place().Before(own.Place()))
 		}
 		if isLater(head.Seq) {
 			earlier := sort.Search(int(head.Seq), func(i int) bool { return isLater(uint64(i) + 1) })

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -96,7 +97,17 @@ func testBack(t *testing.T, url string) {
 // The database doesn't store which events preceded the join of a direct conversation or a group.
 func TestRestoredJoinMarksNoLaterMessageAsRead(t *testing.T) {
 	t.Parallel()
+	t.Run("with a correct clock", func(t *testing.T) { testRestoredJoin(t, 0) })
+	t.Run("with a clock that was ahead", func(t *testing.T) { testRestoredJoin(t, 2*time.Hour) })
+}
+
+// testRestoredJoin writes a join while the clock is ahead by some time, and a message after the recovery.
+func testRestoredJoin(t *testing.T, ahead time.Duration) {
 	us, backup := newStoredRegion(t)
+	stepClock := func(d time.Duration) {
+		us.clock.Step(d)
+		us.steady.Confirm(us.clock.Now())
+	}
 	dm := event.Direct("ann", "ben")
 	create := &logpb.Command{CreateConversation: &logpb.ConversationChange{
 		Conv: dm[:], By: "ann", Kind: event.ConvDM,
@@ -105,9 +116,11 @@ func TestRestoredJoinMarksNoLaterMessageAsRead(t *testing.T) {
 			{User: "ben", Home: us.Name(), Role: event.RoleMember},
 		},
 	}}
+	stepClock(ahead)
 	us.do(dm, create)
 	us.flush()
 
+	stepClock(-ahead)
 	us.restore(backup)
 	us.do(dm, create)
 	unread := us.say(dm, "ann", "since the recovery")
