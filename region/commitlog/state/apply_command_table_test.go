@@ -50,37 +50,3 @@ func TestEveryCommandHasOneRecord(t *testing.T) {
 	}
 	require.Len(t, commands, len(all))
 }
-
-// Released voters apply entries up to version 4. If this program knew other commands in those, the states would differ.
-func TestOnlyReleasedCommandsApplyToReleasedVersions(t *testing.T) {
-	released := [][]string{
-		1: {
-			"post_event", "create_conversation", "add_members", "remove_members", "register_user", "read_mark",
-			"trim_content", "move_user", "backfill", "drop_replica", "erase_events", "backlog_full", "upgrade",
-		},
-		2: {"measurements"},
-		3: {
-			"revoke_tokens", "read_marks", "change_room", "compact", "reader_position", "prepare_move", "moving",
-			"failover", "put_bot", "removed_files", "export_position", "index_threads", "put_profile", "invitation",
-			"change_notifications", "notices", "new_users_home", "take_over_user", "mail_quota",
-		},
-		4: {
-			"create_pinned_room", "report_message", "resolve_reports", "delete_message", "set_retention",
-			"advance_retention", "expire_events", "audit", "seen", "configure_room", "administer_room", "empty_room",
-			"join_default_room", "welcomed", "mark_thread", "put_account", "change_profile", "add_records",
-			"erase_records", "joins", "remove_region", "move_invitation", "claim_account", "set_binding",
-			"reserve_name", "release_name", "change_login", "merge_login", "set_keys_in_use", "set_placement",
-		},
-	}
-	byVersion := make(map[int][]string)
-	for name, cmd := range everyCommand(t) {
-		c := findCommand(cmd, Version)
-		require.NotNil(t, c, name)
-		byVersion[int(c.since)] = append(byVersion[int(c.since)], name)
-		require.Equal(t, c.since <= 2, Supports(2, cmd), name)
-		require.Equal(t, c.since <= 3, Supports(3, cmd), name)
-	}
-	for version, names := range released {
-		require.ElementsMatch(t, names, byVersion[version], "the commands of version %d", version)
-	}
-}

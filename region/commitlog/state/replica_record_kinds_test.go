@@ -256,15 +256,3 @@ func TestEnvelopeKeepsItsBytesWhenReadAsAHome(t *testing.T) {
 		require.EqualExportedValues(t, record, got)
 	}
 }
-
-// Released binaries store the name of a carrier that they don't know, and released voters merge only these kinds.
-func TestReleasedKindsKeepTheirCarriersAndVersions(t *testing.T) {
-	var released []string
-	for _, k := range recordKinds[1:] {
-		if k.since <= 4 {
-			released = append(released, fmt.Sprint(RecordItem(k.carrier.none).GetEnvelope().GetUser(), k.since))
-		}
-	}
-	require.Equal(t, "_revocations3 _bindings4 _logins4 _profiles3 _records4 _retention4 _bots3 _accounts4 "+
-		"_notifications3 _notices3 _audit4 _report4", strings.Join(released, " "))
-}

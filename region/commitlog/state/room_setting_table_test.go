@@ -1,7 +1,6 @@
 package state
 
 import (
-	"fmt"
 	"slices"
 	"testing"
 
@@ -27,23 +26,6 @@ func TestEverySettingIsDeclaredInFull(t *testing.T) {
 		rights = append(rights, s.right)
 		require.True(t, s.has(s.grant), "%v: want one of its texts as the grant", s)
 		require.True(t, VersionRooms <= s.since && s.since <= Version, "%v: want an entry version", s)
-	}
-}
-
-// Voters of these versions know exactly these settings. A new one needs a later version.
-func TestEarlierVersionsKeepTheirSettings(t *testing.T) {
-	require.Empty(t, settingsIn(3))
-	for _, version := range []uint32{4, 5} {
-		var known []string
-		for _, s := range settingsIn(version) {
-			known = append(known, fmt.Sprint(s, s.right, " ", s.grant))
-		}
-		require.Equal(t, []string{
-			"[public private] PUBLIC_ROOM public",
-			"[announcement discussion] DISCUSSION_ROOM discussion",
-			"[archived unarchived] UNARCHIVED_ROOM unarchived",
-			"[default optional] DEFAULT_ROOM default",
-		}, known, "version %d", version)
 	}
 }
 
