@@ -827,6 +827,7 @@ type ConversationSnapshot struct {
 	Settings      *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
 	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room, in every snapshot of it
 	Imported      *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
+	Replicas      []string               `protobuf:"bytes,4400,rep,name=replicas,proto3" json:"replicas,omitempty"` // the regions that have or had a replica; from version 10 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1018,6 +1019,13 @@ func (x *ConversationSnapshot) GetZone() *Zone {
 func (x *ConversationSnapshot) GetImported() *Imported {
 	if x != nil {
 		return x.Imported
+	}
+	return nil
+}
+
+func (x *ConversationSnapshot) GetReplicas() []string {
+	if x != nil {
+		return x.Replicas
 	}
 	return nil
 }
@@ -8178,7 +8186,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06origin\x18\x05 \x01(\tR\x06origin\x12\x1b\n" +
 	"\tnext_home\x18\x06 \x01(\tR\bnextHome\x12\x14\n" +
 	"\x05moves\x18\a \x01(\rR\x05moves\x12+\n" +
-	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"\xe9\x06\n" +
+	"\x05since\x18\xba\x13 \x01(\v2\x14.parley.log.v1.PlaceR\x05since\"\x86\a\n" +
 	"\x14ConversationSnapshot\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -8206,7 +8214,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
 	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x124\n" +
-	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\"\x7f\n" +
+	"\bimported\x18\xa8\x14 \x01(\v2\x17.parley.log.v1.ImportedR\bimported\x12\x1b\n" +
+	"\breplicas\x18\xb0\" \x03(\tR\breplicas\"\x7f\n" +
 	"\x03Pin\x12(\n" +
 	"\x05event\x18\x01 \x01(\v2\x12.parley.log.v1.PosR\x05event\x12\x18\n" +
 	"\aremoved\x18\x02 \x01(\bR\aremoved\x12\x0e\n" +

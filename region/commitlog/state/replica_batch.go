@@ -421,6 +421,7 @@ func (t *txn) startReplica(from string, conv event.Conv, snapshot *logpb.Convers
 		c.historyRegion = from
 		c.historyStartStamp = c.latestStamp
 	}
+	t.addKnownReplicas(c, snapshot)
 	t.markDirty(c)
 
 	if err := cmp.Or(t.mergeAttributes(c, snapshot), t.shareBlocks(c)); err != nil {

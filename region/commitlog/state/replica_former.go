@@ -11,7 +11,9 @@ import (
 // the region becomes their user's home or standby, so the region must learn of each leave. It gets a snapshot that
 // contains only the ended memberships and no heads, and therefore fetches no events.
 //
-// A replica may not know all former replicas, so each region passes on the leaves that are new to it.
+// Deletions go to former replicas too. Memberships show only a user's current home and standby, so the snapshot that
+// starts a replica names all regions that its sender knows to have had one. A replica may still not know them all, so
+// each region passes on the leaves that are new to it.
 //
 // A former replica learns of no joins, so it may mistake a current replica for a former one. If that region reconciles
 // instead of reading the rows, it doesn't get the former replica's last events. So the other regions pass them on: they
@@ -19,6 +21,29 @@ import (
 //
 // A recovered region may get leaves and deletions of a conversation that it has lost. It keeps them, because its
 // database may bring the conversation back later, as it was before those leaves and deletions.
+
+// knownReplicas returns the regions that have or had a replica of c.
+func (c *conversation) knownReplicas() (regions []string) {
+	for _, r := range c.replicas {
+		regions = append(regions, r.region)
+	}
+	return regions
+}
+
+// addKnownReplicas adds the regions that a snapshot names to those that have or had a replica of c.
+func (t *txn) addKnownReplicas(c *conversation, snapshot *logpb.ConversationSnapshot) {
+	if t.version < versionNamedReplicas {
+		return
+	}
+
+	known := c.knownReplicas()
+	for _, region := range snapshot.GetReplicas() {
+		if !slices.Contains(known, region) && event.CheckRegion(region) == nil {
+			c.addToCount(region, 0, 0)
+			t.markDirty(c)
+		}
+	}
+}
 
 // sendLeaves sends the ended memberships in the list to every region that may have a copy of c, other than the regions
 // in except.

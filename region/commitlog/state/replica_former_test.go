@@ -148,6 +148,84 @@ func TestFormerReplicaLearnsOfLeaves(t *testing.T) {
 	})
 }
 
+// leaveStandbyBehind moves the only member of a room with a message from aa to cc. bb has a copy of the message,
+// because it was that member's standby.
+func leaveStandbyBehind(aa *testRegion) (event.Conv, event.ID) {
+	room := aa.room("a0")
+	aa.setStandby("a0", "bb")
+	secret := aa.say(room, "a0", "secret")
+	aa.w.replicateAll(true)
+	aa.w.moveTo("a0", "cc")
+	return room, secret
+}
+
+// deleteLater deletes a message of a0 with an event that no former replica can append, since it lacks the one before.
+func (s *testRegion) deleteLater(room event.Conv, id event.ID) {
+	s.say(room, "a0", "later")
+	e := &event.Event{Conv: room, From: "a0", Key: "deletion", Kind: event.KindDelete, Ref: id}
+	s.do(&logpb.Command{PostEvent: logpb.FromEvent(e)})
+}
+
+func (s *testRegion) hasContentOf(room event.Conv, id event.ID) bool {
+	e, err := s.Event(room, id)
+	require.NoError(s.w.t, err)
+	return e != nil && e.HasContent()
+}
+
+func TestDeletionReachesTheStandbyOfAFormerHome(t *testing.T) {
+	run := func(name string, steps func(t *testing.T, aa, bb, cc *testRegion)) {
+		t.Run(name, func(t *testing.T) {
+			rs := newTestRegions(t, regions...)
+			defer rs.close()
+			steps(t, rs.at("aa"), rs.at("bb"), rs.at("cc"))
+		})
+	}
+
+	run("without the former home", func(t *testing.T, aa, bb, cc *testRegion) {
+		room, secret := leaveStandbyBehind(aa)
+		require.True(t, bb.hasContentOf(room, secret))
+
+		cc.deleteLater(room, secret)
+		bb.pull(cc, 100, true)
+		require.False(t, bb.hasContentOf(room, secret))
+	})
+	run("in a region that has had a replica before", func(t *testing.T, aa, bb, cc *testRegion) {
+		room := aa.room("a0", "c0")
+		aa.w.replicateAll(true)
+		aa.remove(room, "a0", "c0")
+		aa.add(room, "a0", "a1")
+		aa.setStandby("a1", "bb")
+		secret := aa.say(room, "a0", "secret")
+		aa.setStandby("a1", "")
+		aa.w.moveTo("a0", "cc")
+		require.True(t, bb.hasContentOf(room, secret))
+
+		cc.deleteLater(room, secret)
+		bb.pull(cc, 100, true)
+		require.False(t, bb.hasContentOf(room, secret))
+	})
+	run("after an upgrade", func(t *testing.T, aa, bb, cc *testRegion) {
+		for _, s := range aa.w.sites {
+			s.version = versionNamedReplicas - 1
+			s.meta.Version = s.version
+		}
+		room, secret := leaveStandbyBehind(aa)
+		cc.deleteLater(room, secret)
+		aa.w.replicateAll(true)
+		require.True(t, bb.hasContentOf(room, secret))
+
+		for _, s := range aa.w.sites {
+			s.version = Version
+			s.do(&logpb.Command{Upgrade: true})
+		}
+		aa.w.replicateAll(true)
+		require.False(t, bb.hasContentOf(room, secret), "an earlier deletion")
+		c, err := cc.Reader.conversation(room)
+		require.NoError(t, err)
+		require.Contains(t, c.regionsWithEvents("cc"), "bb", "later ones")
+	})
+}
+
 // skipRows reconciles with a region instead of reading its rows, as after their compaction.
 func (s *testRegion) skipRows(from *testRegion) {
 	s.compareAs(from, Alias(from.origin, time.Unix(60*int64(len(s.log)), 0)))

@@ -319,6 +319,7 @@ func (t *txn) mergeSnapshot(from string, c *conversation, snapshot *logpb.Conver
 		c.latestStamp = latest
 		t.markDirty(c)
 	}
+	t.addKnownReplicas(c, snapshot)
 
 	for _, m := range snapshot.GetReadMarks() {
 		if err := t.raiseAndSendReadMark(c, m.GetUser(), logpb.ToCursor(m.GetUpto()), []string{from}); err != nil {

@@ -44,6 +44,9 @@ func (t *txn) startReplicasIn(c *conversation, to []string) error {
 
 		snapshot := c.briefSnapshot()
 		snapshot.Complete = c.isComplete()
+		if t.version >= versionNamedReplicas {
+			snapshot.Replicas = c.knownReplicas()
+		}
 		if snapshot.ReadMarks, err = t.readMarksRaisedAfter(c.id, since); err != nil {
 			return err
 		}
@@ -109,14 +112,22 @@ func (t *txn) sendSnapshotTo(c *conversation, to []string) error {
 
 // snapshotToSend is conversationSnapshot under the rules of the entry's version.
 func (t *txn) snapshotToSend(c *conversation) (*logpb.ConversationSnapshot, error) {
+	maxBytes := 0
 	if t.version >= versionAllDecisions {
-		return t.conversationSnapshot(c, maxSentDecisionBytes)
+		maxBytes = maxSentDecisionBytes
 	}
-	snapshot, err := t.conversationSnapshot(c, 0)
-	if err == nil {
+	snapshot, err := t.conversationSnapshot(c, maxBytes)
+	if err != nil {
+		return nil, err
+	}
+
+	if t.version < versionAllDecisions {
 		snapshot.Horizon = nil
 	}
-	return snapshot, err
+	if t.version < versionNamedReplicas {
+		snapshot.Replicas = nil
+	}
+	return snapshot, nil
 }
 
 // isComplete reports whether this region has all events of the conversation up to the heads.
@@ -142,6 +153,8 @@ func (r Reader) conversationSnapshot(c *conversation, maxBytes int) (*logpb.Conv
 	if err != nil || c.settings.IsDeleted() {
 		return snapshot, err
 	}
+
+	snapshot.Replicas = c.knownReplicas()
 	return snapshot, r.addDecisions(c, snapshot, maxBytes)
 }
 
@@ -195,6 +208,7 @@ func (t *txn) forOwnReaders(snapshot *logpb.ConversationSnapshot) *logpb.Convers
 		return true
 	})
 	shallow.Decisions = nil
+	shallow.Replicas = nil // Range skips the fields that a binary doesn't know, so later fields must be left out too
 	return shallow
 }
 

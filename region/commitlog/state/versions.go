@@ -306,4 +306,6 @@ const (
 const (
 	// VersionPeople is the first version that records which names with a colon belong to people: see account_people.go.
 	VersionPeople = 10
+	// versionNamedReplicas is the first version whose snapshots name the former replicas: see replica_former.go.
+	versionNamedReplicas = 10
 )
