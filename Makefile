@@ -456,6 +456,12 @@ released-data: $(TOOLS)/parley-$(lastword $(RELEASED)) ## have the latest releas
 	TESTED_PARLEY=$< PARLEY_WRITE_RELEASED=$(lastword $(RELEASED)) REQUIRE_PROGRAMS=1 \
 	  go test -count=1 -run '^TestWriteReleasedData$$' ./internal/test/processtest
 
+.PHONY: released-entries
+released-entries: ## capture commit logs from the tests, and record the state that each release computes from them
+	@$(SUITE) install test
+	CGO_ENABLED=0 GOGC=400 GOFLAGS='$(GOFLAGS) $(QUICK_BUILD)' .ci/in-memory \
+	  go test -count=1 -timeout 1h -v -coverpkg ./region/commitlog/state -run '^TestRecord' ./internal/test/oldentries -record
+
 .PHONY: package
 package: $(NFPM) ## build a .deb and a .tar.gz of the current commit in dist
 	.ci/package $(NFPM)

@@ -8,6 +8,7 @@
 //	simulation    random histories, checked against Parley's promises
 //	scenarios     logic across regions, in virtual time
 //	processtest   the binary, with nodes as real processes
+//	oldentries    old log entries, against the state that each release computed from them
 //	shapedtest    real nodes on links that the kernel narrows
 //
 // These run Parley, or a part of it:
