@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // The controller's durations are in units of Config.ManageInterval, which defaults to a second.
@@ -114,7 +114,7 @@ func (p *controller) check(ctx context.Context) (wait time.Duration, err error) 
 // binary without placement.
 func (p *controller) createTable(ctx context.Context) error {
 	c := p.cluster
-	if c.cfg.Replicas == 0 || p.local.Format().InUse < state.VersionPlacement {
+	if c.cfg.Replicas == 0 || !feature.Placement.IsIn(p.local.Format().InUse) {
 		return nil
 	}
 
@@ -123,7 +123,7 @@ func (p *controller) createTable(ctx context.Context) error {
 		addToPool(table, name)
 	}
 	for number, r := range p.survey(ctx) {
-		if r.GetInUse() < state.VersionPlacement {
+		if !feature.Placement.IsIn(r.GetInUse()) {
 			return fmt.Errorf("shard %d has no leader, or its upgrade is not finalized", number)
 		}
 		table.Shards = append(table.Shards, &logpb.PlacedShard{})

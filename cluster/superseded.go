@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // After a region was recovered without some of its voters, the logs of these voters are superseded, and give way to the
@@ -147,7 +148,7 @@ func latestRecovery(bootstrappedAt int64, nodes []gossip.Node) (latest int64) {
 // node has a side.
 func (c *Cluster) checkOlderBinaries(id commitlog.LogID) error {
 	nodes := c.cfg.Members.Nodes()
-	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return n.MaxEntryVersion < state.VersionSides })
+	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return !feature.Sides.IsIn(n.MaxEntryVersion) })
 	if !id.IsRecovered() || older < 0 || slices.ContainsFunc(nodes, storesLog(id.BootstrappedAt)) {
 		return nil
 	}

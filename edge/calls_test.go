@@ -221,7 +221,7 @@ func TestCallsWaitForTheUpgradeOfAllRegions(t *testing.T) {
 		ann, welcome := n.connect("ann")
 		require.False(t, welcome.Calls)
 		bob, _ := n.connect("bob")
-		ann.refusesCalls(ann.direct(bob), wire.CodeUnsupported, "upgrade")
+		ann.refusesCalls(ann.direct(bob), wire.CodeUnsupported, "You can't use calls until the server's upgrade")
 		ann.send(&wire.GetICE{ID: 80})
 		require.Equal(t, wire.CodeUnsupported, answer[*wire.Error](ann, 80).Code)
 	}

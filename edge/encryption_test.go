@@ -242,7 +242,7 @@ func TestEncryptionWaitsForTheUpgrade(t *testing.T) {
 		&wire.AddRecords{ID: 50, Records: []string{"a"}},
 		&wire.GetRecords{ID: 50, Sets: []wire.RecordQuery{{User: "ann"}}},
 	} {
-		require.Contains(t, ann.refusalOf(f), "unsupported: End-to-end encryption isn't available")
+		require.Contains(t, ann.refusalOf(f), "unsupported: You can't use end-to-end encryption")
 	}
 }
 

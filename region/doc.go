@@ -14,6 +14,7 @@
 //	commitlog/state               the state machine, one file per feature
 //	commitlog/internal/authority  resolves conflicting decisions about access
 //	commitlog/internal/raftlog    Raft's log on disk
+//	feature                       what needs which entry version, and in which regions
 //	shard                         the client of a shard, and queries by feature
 //
 // The parts of a Region:

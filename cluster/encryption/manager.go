@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -18,8 +17,10 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -49,13 +50,12 @@ type Config struct {
 	Node    string
 	Keyring *keyring.Keyring
 	Shards  shard.Set
+	Peers   *peers.Peers
 	Members Members
 	// Placement returns the latest known placement table, or nil.
 	Placement func() *logpb.Placement
 	// IsRestored means that this start has restored the commit log from a backup.
 	IsRestored bool
-	// VersionErrors returns the other regions that don't confirm an entry version, with the reasons.
-	VersionErrors func(ctx context.Context, version uint32) map[string]error
 	// Report collects the status of the region.
 	Report func(context.Context) report.Region
 	Logger *slog.Logger
@@ -300,19 +300,8 @@ func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
 
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	for i, sh := range m.cfg.Shards {
-		switch b, err := sh.Bootstrap(ctx); {
-		case err != nil:
-			return fmt.Sprintf("shard %d is unavailable", i)
-		case b.GetInUse() < state.VersionEncryption:
-			return "the upgrade of this region is not finalized"
-		}
-	}
-
-	if errs := m.cfg.VersionErrors(ctx, state.VersionEncryption); len(errs) > 0 {
-		name := slices.Min(slices.Collect(maps.Keys(errs)))
-		return fmt.Sprintf("all regions must confirm that their upgrade is finalized, but %s hasn't: %v",
-			name, errs[name])
+	if err := m.cfg.Peers.Check(ctx, m.cfg.Shards[0], feature.EncryptionAtRest); err != nil {
+		return err.Error()
 	}
 	return ""
 }

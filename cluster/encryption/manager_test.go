@@ -19,7 +19,9 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -43,6 +45,16 @@ func newTestRegion(t *testing.T, version uint32) *testRegion {
 	return r
 }
 
+type testLinks struct {
+	peers.Links
+
+	r *testRegion
+}
+
+func (l testLinks) FeatureErrors(context.Context, feature.Feature) map[string]error {
+	return l.r.others
+}
+
 type testMembers struct {
 	r    *testRegion
 	self string
@@ -63,15 +75,15 @@ func (m testMembers) UpdateSelf(change func(*gossip.Node)) error {
 func (r *testRegion) start(node string, keys *keyring.Keyring) (*Manager, error) {
 	r.nodes[node] = &gossip.Node{Name: node, Key: Announcement(keys.Keys())}
 	return Start(r.t.Context(), Config{
-		Node:          node,
-		Keyring:       keys,
-		Shards:        r.shards,
-		Members:       testMembers{r, node},
-		Placement:     func() *logpb.Placement { return r.pool },
-		IsRestored:    r.isRestored,
-		VersionErrors: func(context.Context, uint32) map[string]error { return r.others },
-		Report:        func(context.Context) report.Region { return report.Region{Encryption: r.status} },
-		Logger:        slog.New(slog.DiscardHandler),
+		Node:       node,
+		Keyring:    keys,
+		Shards:     r.shards,
+		Members:    testMembers{r, node},
+		Placement:  func() *logpb.Placement { return r.pool },
+		IsRestored: r.isRestored,
+		Peers:      peers.New("us-east", r.shards, testLinks{r: r}),
+		Report:     func(context.Context) report.Region { return report.Region{Encryption: r.status} },
+		Logger:     slog.New(slog.DiscardHandler),
 	})
 }
 
@@ -97,13 +109,13 @@ func TestNothingIsEncryptedUntilAllRegionsHaveFinalized(t *testing.T) {
 	old := newTestRegion(t, state.VersionEncryption-1)
 	a := old.mustStart("a", 1)
 	old.requirePrimary(0, a)
-	assert.Contains(t, a.Status().Waiting, "the upgrade of this region is not finalized")
+	assert.Contains(t, a.Status().Waiting, "until the upgrade of us-east is finalized")
 
 	r := newTestRegion(t, state.VersionEncryption)
 	r.others = map[string]error{"eu-west": errors.New("unreachable")}
 	a = r.mustStart("a", 1)
 	r.requirePrimary(0, a)
-	assert.Contains(t, a.Status().Waiting, "eu-west hasn't: unreachable")
+	assert.Contains(t, a.Status().Waiting, "eu-west confirms that its upgrade is finalized: unreachable")
 
 	r.others = nil
 	r.requirePrimary(1, a)

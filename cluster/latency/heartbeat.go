@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 const (
@@ -102,7 +103,7 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 // ok is false without a replica, and while a binary that writes no heartbeats could still lead the shard.
 func (rec *Recorder) readHeartbeat() (last *logpb.Heartbeat, origin string, ok bool) {
 	local := commitlog.Find(rec.cluster.LocalShards(), 0)
-	if local == nil || local.Format().InUse < state.VersionHeartbeats {
+	if local == nil || !feature.Heartbeats.IsIn(local.Format().InUse) {
 		return nil, "", false
 	}
 

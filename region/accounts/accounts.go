@@ -26,13 +26,16 @@ type Remote interface {
 }
 
 // Accounts ends and restores the access of users, and stores their settings.
-type Accounts struct{ shards shard.Set }
+type Accounts struct {
+	shards shard.Set
+	peers  *peers.Peers
+}
 
 // New returns the parts of this package for the named region.
 func New(
 	name string, shards shard.Set, p *peers.Peers, h *history.History, s *signup.Agreement, remote Remote,
 ) (*Accounts, *Bindings, *Directory, *Eraser) {
-	a := &Accounts{shards: shards}
+	a := &Accounts{shards: shards, peers: p}
 	d := &Directory{shards: shards}
 	bindings := &Bindings{name: name, shards: shards, peers: p, signUp: s, remote: remote}
 	eraser := &Eraser{name: name, shards: shards, peers: p, remote: remote, accounts: a, directory: d, history: h}

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -92,11 +93,12 @@ func (bs *Bindings) FindAccount(ctx context.Context, p Person) (Account, error) 
 		return Account{User: bs.bestAvailableBinding(ctx, q, known).GetUser()}, nil
 	}
 
-	switch err := bs.checkBindingVersion(ctx, p.Name); {
-	case err == nil:
-		return bs.searchAccount(ctx, p)
-	case !errors.Is(err, peers.ErrEarlierVersion):
+	canBind, err := bs.peers.Has(ctx, bs.shards.OfUser(p.Name), feature.Bindings)
+	if err != nil {
 		return Account{}, err
+	}
+	if canBind {
+		return bs.searchAccount(ctx, p)
 	}
 
 	// The person may be bound anyway, if a region of an earlier version was added since.
@@ -264,22 +266,6 @@ func (bs *Bindings) Binding(ctx context.Context, user string) (*logpb.Binding, e
 	return nil, err
 }
 
-// checkBindingVersion returns an error that wraps peers.ErrEarlierVersion while a region is known to ignore bindings.
-func (bs *Bindings) checkBindingVersion(ctx context.Context, user string) error {
-	bootstrap, err := bs.shards.OfUser(user).Bootstrap(ctx)
-	if err != nil {
-		return err
-	}
-
-	if bootstrap.GetInUse() < state.VersionBindings {
-		return fmt.Errorf("%s: %w", bs.name, peers.ErrEarlierVersion)
-	}
-	if err := bs.peers.CheckVersions(state.VersionBindings); err != nil {
-		return fmt.Errorf("another region: %w: %w", peers.ErrEarlierVersion, err)
-	}
-	return nil
-}
-
 // ClaimAccount writes the Claim of an Account. The error wraps ErrNameTaken if someone else was faster.
 func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) error {
 	_, err := bs.shards.OfUser(claim.GetUser()).Execute(ctx, &logpb.Command{ClaimAccount: claim})
@@ -292,7 +278,7 @@ func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) erro
 // Bind gives an account to a person in all regions, whatever their name at the issuer is. If the account was bound to
 // someone else, its tokens are revoked. An account that the person had before stays closed to everybody else.
 func (bs *Bindings) Bind(ctx context.Context, user, issuer, subject string) error {
-	if err := bs.checkBindingVersion(ctx, user); err != nil {
+	if err := bs.peers.Check(ctx, bs.shards.OfUser(user), feature.Bindings); err != nil {
 		return err
 	}
 	if err := bs.signUp.CheckUser(ctx, user); err != nil {

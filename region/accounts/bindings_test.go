@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -43,7 +44,7 @@ func TestNameAloneSelectsTheAccountUntilAllRegionsAreUpgraded(t *testing.T) {
 		account, err := r.Bindings.FindAccount(t.Context(), ann)
 		require.NoError(t, err)
 		require.Equal(t, accounts.Account{User: "ann"}, account)
-		require.ErrorIs(t, r.Bindings.Bind(t.Context(), "ann", ann.Issuer, "1"), peers.ErrEarlierVersion)
+		require.ErrorIs(t, r.Bindings.Bind(t.Context(), "ann", ann.Issuer, "1"), feature.ErrNotFinalized)
 	}
 	requireAsBefore(r)
 	version.Store(4)

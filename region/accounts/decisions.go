@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -28,7 +29,7 @@ func (a *Accounts) decide(
 		return nil, err
 	}
 
-	basis.SkipsSpareGrants = author != nil && bootstrap.GetInUse() >= state.VersionSpareGrants
+	basis.SkipsSpareGrants = author != nil && feature.SpareGrants.IsIn(bootstrap.GetInUse())
 	for _, c := range changes {
 		c.User = user
 		if c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
@@ -82,7 +83,7 @@ func roleChange(login *logpb.Login, isGrant bool) *logpb.RightChange {
 // decideRole records in all shards that a user gets or loses the administrator role.
 func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) error {
 	own := a.shards.OfUser(user)
-	if b, err := own.Bootstrap(ctx); err != nil || b.GetInUse() < state.VersionDecisions {
+	if canDecide, err := a.peers.Has(ctx, own, feature.RoleDecisions); err != nil || !canDecide {
 		return err
 	}
 

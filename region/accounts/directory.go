@@ -32,12 +32,6 @@ func (d *Directory) ChangeProfile(ctx context.Context, x *logpb.ProfileChange) e
 	return err
 }
 
-// CanChangeProfile reports whether a user's shard supports ChangeProfile.
-func (d *Directory) CanChangeProfile(ctx context.Context, user string) (bool, error) {
-	bootstrap, err := d.shards.OfUser(user).Bootstrap(ctx)
-	return state.Supports(bootstrap.GetInUse(), &logpb.Command{ChangeProfile: &logpb.ProfileChange{}}), err
-}
-
 // Profile returns a user's profile with the picture, or nil.
 func (d *Directory) Profile(ctx context.Context, user string) (*logpb.Profile, error) {
 	found, err := d.shards.OfUser(user).Profiles(ctx, &querypb.ProfilesQuery{Users: []string{user}, Pictures: true})

@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -264,11 +264,7 @@ func (x *erasure) addMessage(erase *logpb.EraseEvents, e *event.Event) {
 
 // addTopic adds a topic that the user has set to a command. The user's topics are added in their order.
 func (x *erasure) addTopic(ctx context.Context, sh shard.Shard, erase *logpb.EraseEvents, e *event.Event) {
-	bootstrap, err := sh.Bootstrap(ctx)
-	if err == nil && bootstrap.GetInUse() < state.VersionEraseTopics {
-		err = fmt.Errorf("not supported until the upgrade of %s is finalized", x.name)
-	}
-	if err = cmp.Or(err, x.peers.CheckVersions(state.VersionEraseTopics)); err != nil {
+	if err := x.peers.Check(ctx, sh, feature.TopicErasure); err != nil {
 		x.note(fmt.Errorf("erase topics: %w", err))
 		return
 	}
@@ -313,10 +309,9 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 
 // eraseReportedTexts deletes the copies of the user's messages that reports have kept in a shard.
 func (x *erasure) eraseReportedTexts(ctx context.Context, sh shard.Shard) error {
-	command := &logpb.Command{EraseReportedTexts: x.user}
-	bootstrap, err := sh.Bootstrap(ctx)
-	if err == nil && !x.onlyCount && state.Supports(bootstrap.GetInUse(), command) { // otherwise it has none
-		_, err = sh.Execute(ctx, command)
+	hasTexts, err := x.peers.Has(ctx, sh, feature.ReportedTexts)
+	if hasTexts && !x.onlyCount {
+		_, err = sh.Execute(ctx, &logpb.Command{EraseReportedTexts: x.user})
 	}
 	return err
 }

@@ -160,6 +160,6 @@ func TestEraseReportsTopicsThatItCannotEraseYet(t *testing.T) {
 		Conv: room[:], From: "ann", Key: "key", Kind: event.KindMessage, Text: "hello",
 	}})
 	n, err := region.New("aa", []shard.Shard{sh}, nil).Eraser.Erase(t.Context(), "ann", false)
-	require.ErrorContains(t, err, "erase topics: not supported until the upgrade of aa is finalized")
+	require.ErrorContains(t, err, "erase topics: cannot use erasure of topics until the upgrade of aa is finalized")
 	require.Equal(t, 1, n)
 }

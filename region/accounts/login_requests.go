@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -36,7 +36,7 @@ func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest
 	code := state.Code(reply.GetCode())
 	switch {
 	case code == state.Unsupported || errors.Is(err, shard.ErrUnsupported):
-		return nil, fmt.Errorf("%s: %w", region, peers.ErrEarlierVersion)
+		return nil, feature.BuiltInAccounts.MissingIn(region)
 	case err != nil || code == "":
 		return reply, err
 	case code == state.Conflict && q.GetChange() == nil:
@@ -162,12 +162,4 @@ func execute(cmd *logpb.Command) shardFunc {
 		_, err := sh.Execute(ctx, proto.CloneOf(cmd)) // each append gets its own request ID
 		return err
 	}
-}
-
-// checkVersions returns an error that wraps peers.ErrEarlierVersion while a region is known to ignore logins.
-func (ls *Logins) checkVersions() error {
-	if err := ls.peers.CheckVersions(state.VersionLogins); err != nil {
-		return fmt.Errorf("another region: %w: %w", peers.ErrEarlierVersion, err)
-	}
-	return nil
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -89,8 +89,8 @@ func TestAccountsWaitForTheUpgradeOfAllRegions(t *testing.T) {
 	requireRefused := func(r *region.Region) {
 		t.Helper()
 		_, err := r.Logins.Register(t.Context(), accounts.Registration{Name: "ann", PasswordHash: "old"})
-		require.ErrorIs(t, err, peers.ErrEarlierVersion)
-		require.ErrorIs(t, r.Logins.SetAdministrator(t.Context(), "ann", true), peers.ErrEarlierVersion)
+		require.ErrorIs(t, err, feature.ErrNotFinalized)
+		require.ErrorIs(t, r.Logins.SetAdministrator(t.Context(), "ann", true), feature.ErrNotFinalized)
 	}
 	requireRefused(r)
 	version.Store(4)

@@ -62,12 +62,6 @@ func (a *Accounts) ChangeNotifications(ctx context.Context, x *logpb.Notificatio
 	return err
 }
 
-// CanSave reports whether a user's shard stores saved messages.
-func (a *Accounts) CanSave(ctx context.Context, user string) (bool, error) {
-	bootstrap, err := a.shards.OfUser(user).Bootstrap(ctx)
-	return bootstrap.GetInUse() >= state.VersionBookmarks, err
-}
-
 // eraseNotifications removes a user's settings, if there are any.
 func (a *Accounts) eraseNotifications(ctx context.Context, user string) error {
 	found, err := a.shards.OfUser(user).Notifications(ctx, []string{user})

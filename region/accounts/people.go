@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -43,7 +44,7 @@ func (p *People) Admit(ctx context.Context, user string) error {
 	}
 
 	err := p.record(ctx, user)
-	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) || errors.Is(err, peers.ErrEarlierVersion) {
+	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) || errors.Is(err, feature.ErrNotFinalized) {
 		return nil
 	}
 	return err
@@ -72,7 +73,7 @@ func (p *People) record(ctx context.Context, user string) error {
 
 // takeName gives a name to a person in the shard of the name's prefix, and returns the resulting account.
 func (p *People) takeName(ctx context.Context, sh shard.Shard, user string) (*logpb.Account, error) {
-	if err := p.checkVersions(ctx, sh); err != nil {
+	if err := p.peers.Check(ctx, sh, feature.People); err != nil {
 		return nil, err
 	}
 	if err := putAccount(ctx, sh, &logpb.Account{User: user, Personhood: logpb.Personhood_PERSON}); err != nil {
@@ -85,7 +86,7 @@ func (p *People) takeName(ctx context.Context, sh shard.Shard, user string) (*lo
 func (p *People) copyToAll(ctx context.Context, user string, x logpb.Personhood) error {
 	putAll := func(shards []shard.Shard, a *logpb.Account) error {
 		return fanout.Do(ctx, personCopyTimeout, shards, func(ctx context.Context, sh shard.Shard) error {
-			if err := checkShardVersion(ctx, sh); err != nil {
+			if err := p.peers.Check(ctx, sh, feature.PersonCopies); err != nil {
 				return err
 			}
 			return putAccount(ctx, sh, a)
@@ -97,25 +98,4 @@ func (p *People) copyToAll(ctx context.Context, user string, x logpb.Personhood)
 	}
 	both := []shard.Shard{p.shards.OfUser(user), p.shards.OfUser(state.BotCreator(user))}
 	return putAll(both, &logpb.Account{User: user, Personhood: x, Copied: x})
-}
-
-// checkVersions returns an error that wraps peers.ErrEarlierVersion while sh or another region would ignore the record.
-// Regions would then undo each other's changes to the person's rooms.
-func (p *People) checkVersions(ctx context.Context, sh shard.Shard) error {
-	if err := p.peers.CheckVersions(state.VersionPeople); err != nil {
-		return fmt.Errorf("%w: %w", peers.ErrEarlierVersion, err)
-	}
-	return checkShardVersion(ctx, sh)
-}
-
-// checkShardVersion returns peers.ErrEarlierVersion if a shard would accept an account, but drop its personhood.
-func checkShardVersion(ctx context.Context, sh shard.Shard) error {
-	bootstrap, err := sh.Bootstrap(ctx)
-	if err != nil {
-		return err
-	}
-	if bootstrap.GetInUse() < state.VersionPeople {
-		return peers.ErrEarlierVersion
-	}
-	return nil
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
-	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,7 +35,7 @@ func (p *People) RecordEarlier(ctx context.Context, jobs *job.Runner) {
 		scan := &earlierScan{People: p, shard: p.shards[number]}
 		jobs.Run(ctx, earlierPeopleJob, func(ctx context.Context) error {
 			err := scan.resume(ctx)
-			if errors.Is(err, peers.ErrEarlierVersion) || errors.Is(err, errBotsUnknown) {
+			if errors.Is(err, feature.ErrNotFinalized) || errors.Is(err, errBotsUnknown) {
 				return nil // parley status shows an unfinished upgrade, and a region that was never read
 			}
 			return err
@@ -73,7 +73,7 @@ func (s *earlierScan) resume(ctx context.Context) error {
 
 // recordPage records the people on the next page of the shard's users.
 func (s *earlierScan) recordPage(ctx context.Context) error {
-	if err := s.checkVersions(ctx, s.shard); err != nil {
+	if err := s.peers.Check(ctx, s.shard, feature.People); err != nil {
 		return err
 	}
 

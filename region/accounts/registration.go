@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -77,7 +78,7 @@ func (ls *Logins) CheckName(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	if err := ls.checkVersions(); err != nil {
+	if err := ls.peers.CheckOthers(feature.BuiltInAccounts); err != nil {
 		return err
 	}
 

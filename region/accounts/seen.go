@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -64,10 +65,9 @@ func (a *Accounts) eraseSeen(ctx context.Context, user string) error {
 // setSeen writes a command whose users are in one shard, if that shard supports it.
 func (a *Accounts) setSeen(ctx context.Context, x *logpb.Seen) error {
 	sh := a.shards.OfUser(x.GetUsers()[0])
-	cmd := &logpb.Command{Seen: x}
-	bootstrap, err := sh.Bootstrap(ctx)
-	if err == nil && state.Supports(bootstrap.GetInUse(), cmd) {
-		_, err = sh.Execute(ctx, cmd)
+	isSupported, err := a.peers.Has(ctx, sh, feature.LastSeen)
+	if isSupported {
+		_, err = sh.Execute(ctx, &logpb.Command{Seen: x})
 	}
 	return err
 }

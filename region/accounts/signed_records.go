@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -91,14 +91,14 @@ func (er *Eraser) EraseSignedRecords(ctx context.Context, user string) error {
 // checkKeepsRooms returns an error if another region may run a release whose erasure would drop records that the user's
 // rooms need. It would drop them in all regions.
 func (er *Eraser) checkKeepsRooms(ctx context.Context, region, user string) error {
-	if version := er.peers.Info(region).Version; version == 0 || version >= state.VersionRoomSigners {
+	if !er.peers.Info(region).Lacks(feature.KeyErasure) {
 		return nil
 	}
 
 	records, err := er.directory.SignedRecords(ctx, user)
 	keys := KeyRecordsOf(user, records)
 	if keys.exceedLimit() || slices.ContainsFunc(keys.all, func(r *keyRecord) bool { return len(r.devices) > 1 }) {
-		return errors.New("it could break the user's encrypted rooms until its upgrade is finalized")
+		return fmt.Errorf("it could break the user's encrypted rooms: %w", feature.KeyErasure.MissingIn(region))
 	}
 	return err
 }

@@ -169,7 +169,7 @@ func TestUploadsWaitForTheUpgrade(t *testing.T) {
 	f.region.Store(region.New("us-east", log.Set, nil))
 	_, err := f.UploadsTo("us-east").Create(t.Context(), "ann", event.File{Name: "a", Size: 5})
 	require.ErrorIs(t, err, ErrRefused)
-	require.ErrorContains(t, err, "files: not supported until the upgrade of your region is finalized")
+	require.ErrorContains(t, err, "You can't use file attachments until the server's upgrade is finalized in us-east.")
 }
 
 // Files that no message has, and unfinished uploads, are removed after a day.

@@ -11,8 +11,8 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -118,9 +118,7 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 // canHandOver reports whether all regions would find a file that the region in its ID no longer has.
 func (f *Files) canHandOver(ctx context.Context) bool {
 	r := f.region.Load()
-	bootstrap, err := r.Shards()[0].Bootstrap(ctx)
-	return err == nil && bootstrap.GetInUse() >= state.VersionFileHandover &&
-		r.Peers.CheckVersions(state.VersionFileHandover) == nil
+	return r.Peers.Check(ctx, r.Shards()[0], feature.FileHandover) == nil
 }
 
 // removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. A holder

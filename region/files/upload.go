@@ -12,8 +12,8 @@ import (
 	"unicode"
 
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 const (
@@ -93,7 +93,7 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	if file.Size > l.cfg.MaxBytes {
 		return Upload{}, refusalf("This file is too large. The limit is %s.", formatSize(l.cfg.MaxBytes))
 	}
-	if err := l.checkVersions(ctx, user); err != nil {
+	if err := l.checkAvailable(ctx, user); err != nil {
 		return Upload{}, err
 	}
 
@@ -113,15 +113,17 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	return Upload{File: file}, nil
 }
 
-// checkVersions refuses an upload while messages with files are refused. The conversation is not known yet, so the
+// checkAvailable refuses an upload while messages with files are refused. The conversation is not known yet, so the
 // shard of the user stands for all: their versions change together.
-func (l localUploads) checkVersions(ctx context.Context, user string) error {
+func (l localUploads) checkAvailable(ctx context.Context, user string) error {
 	r := l.region.Load()
 	if r == nil {
 		return nil
 	}
-	if refusal := (*state.Refusal)(nil); errors.As(r.Peers.CheckField(ctx, r.UserShard(user), "files"), &refusal) {
-		return refusalf("%s", refusal.Message)
+
+	err := r.Peers.Check(ctx, r.UserShard(user), feature.Files)
+	if missing, ok := errors.AsType[*feature.Error](err); ok {
+		return refusalf("%s", missing.Sentence())
 	}
 	return nil // a log without a leader does not prevent uploads
 }

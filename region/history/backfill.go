@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -66,8 +67,7 @@ func (h *History) checkDumps(ctx context.Context, conv event.Conv, missing []eve
 	if len(missing) == 0 {
 		return nil
 	}
-	b, err := h.shards.Of(conv).Bootstrap(ctx)
-	if err != nil || b.GetInUse() < state.VersionBackfillEverywhere {
+	if mustWait, err := h.peers.Has(ctx, h.shards.Of(conv), feature.Backfill); err != nil || !mustWait {
 		return err
 	}
 

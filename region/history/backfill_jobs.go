@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -145,9 +146,9 @@ func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 // fillsAll reports whether the region backfills all its replicas, and not only the requested ones.
 func (b *backfiller) fillsAll(l commitlog.LeaderView) bool {
 	if b.h.database != nil {
-		return l.Version() >= state.VersionDatabaseBackfill
+		return feature.DatabaseBackfill.IsIn(l.Version())
 	}
-	return l.Version() >= state.VersionBackfillEverywhere
+	return feature.Backfill.IsIn(l.Version())
 }
 
 func (b *backfiller) isDatabaseReady() bool {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // A page of entries is read like any other. Each region that it passes through then adds the changes that it has,
@@ -14,11 +15,10 @@ import (
 // HasCurrentState reports whether all regions that serve a conversation's pages support Query.Select.
 func (h *History) HasCurrentState(ctx context.Context, conv event.Conv) (bool, error) {
 	sh := h.shards.Of(conv)
-	b, err := sh.Bootstrap(ctx)
-	if err != nil || b.GetInUse() < state.VersionCurrentState {
+	if canPage, err := h.peers.Has(ctx, sh, feature.MessagePages); err != nil || !canPage {
 		return false, err
 	}
-	if h.peers.CheckVersions(state.VersionCurrentState) == nil {
+	if h.peers.CheckOthers(feature.RemotePages) == nil {
 		return true, nil
 	}
 

@@ -3,11 +3,11 @@ package homes
 import (
 	"context"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -52,13 +52,13 @@ func (m *Moves) ExpireVisits(ctx context.Context, page []*logpb.Roamer, period t
 // Follow is MoveUser for a verdict of FollowPolicy on a result of Roamer. The new home learns where the user has come
 // from, once all regions support that.
 func (m *Moves) Follow(ctx context.Context, x *logpb.Roamer, v Verdict) error {
-	bootstrap, err := m.shards.OfUser(x.GetUser()).Bootstrap(ctx)
+	hasTrails, err := m.peers.Has(ctx, m.shards.OfUser(x.GetUser()), feature.Trails)
 	if err != nil {
 		return err
 	}
 
 	var trail *logpb.Trail
-	if bootstrap.GetInUse() >= state.VersionTrails && m.peers.CheckVersions(state.VersionTrails) == nil {
+	if hasTrails {
 		trail = trailAfter(x, v)
 	}
 	return m.move(ctx, x.GetUser(), v.To, trail, func(Stage) {})
@@ -66,8 +66,8 @@ func (m *Moves) Follow(ctx context.Context, x *logpb.Roamer, v Verdict) error {
 
 // Exempt sets whether a user's home stays where it is instead of following them. Any region can do that.
 func (m *Moves) Exempt(ctx context.Context, user string, isExempt bool) error {
-	if err := m.peers.CheckVersions(state.VersionRoaming); err != nil {
-		return &state.Refusal{Code: state.Unsupported, Message: fmt.Sprint("exempt: ", err)}
+	if err := m.peers.CheckOthers(feature.Roaming); err != nil {
+		return err
 	}
 	exemption := &logpb.HomeExemption{User: user, IsExempt: isExempt}
 	_, err := m.shards.OfUser(user).Execute(ctx, &logpb.Command{SetHomeExemption: exemption})

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -120,7 +121,7 @@ func (w *lostWatcher) run(ctx context.Context) {
 	readAt := make(map[string]time.Time) // when the shard of each region was last being read, or first looked at
 	for retry.Sleep(ctx, clock.UntilTick(lostInterval)) {
 		b, err := r.Shards()[w.shard].Bootstrap(ctx)
-		if err != nil || b.GetInUse() < state.VersionRemoval {
+		if err != nil || !feature.GapFilling.IsIn(b.GetInUse()) {
 			continue
 		}
 

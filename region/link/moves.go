@@ -9,8 +9,8 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -108,11 +108,11 @@ func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkp
 		Obstacle:    a.Obstacle,
 	}
 	if q.GetUserHome() != nil && len(a.Complete) > 0 {
-		b, err := s.region.Shards()[0].Bootstrap(ctx)
+		// Earlier logs can't fill gaps while their link has a position.
+		reply.FillsGaps, err = s.region.Peers.Has(ctx, s.region.Shards()[0], feature.GapFilling)
 		if err != nil {
 			return nil, toStatus(err)
 		}
-		reply.FillsGaps = b.GetInUse() >= state.VersionRemoval // earlier logs can't, while their link has a position
 	}
 
 	for conv, heads := range a.Complete {

@@ -189,9 +189,10 @@ func (p *peer) suspectWithStandby() {
 func (p *peer) watchVersion() {
 	for delays := newDelays(); ; {
 		ctx, cancel := progress.WithTimeout(p.ctx, versionTimeout)
-		err := p.checkVersion(ctx, state.Version)
+		version, err := p.askVersion(ctx)
 		cancel()
-		if err == nil || !delays.Wait(p.ctx) {
+		isLatest := err == nil && version >= state.Version
+		if isLatest || !delays.Wait(p.ctx) {
 			return
 		}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -112,12 +113,11 @@ func (l *lookahead) isNeeded() bool {
 // readAhead is the work of a second reader. It returns nil at once if the log can't read ahead: an upgrade isn't
 // finalized, or it has never read the other log.
 func (r *reader) readAhead(ctx context.Context, waiting *linkpb.Rows, isNeeded func() bool) error {
-	b, err := r.localShard().Bootstrap(ctx)
-	if err != nil || b.GetInUse() < state.VersionReadAhead {
+	if canRead, err := r.region.Peers.Has(ctx, r.localShard(), feature.ReadAhead); err != nil || !canRead {
 		return err
 	}
 
-	if v := r.region.Peers.Info(r.peer.name).Version; v > 0 && v < state.VersionReadAhead {
+	if r.region.Peers.Info(r.peer.name).Lacks(feature.ReadAhead) {
 		return nil // an earlier binary would take the second reader's row for this region's position
 	}
 

@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -487,11 +488,11 @@ func (r *reader) check(ctx context.Context, items []*logpb.ReplicationItem) erro
 
 // checkMissingContent returns an error unless the log can store an event whose content is missing.
 func (r *reader) checkMissingContent(ctx context.Context, e *event.Event) error {
-	b, err := r.localShard().Bootstrap(ctx)
-	if err != nil || b.GetInUse() >= state.VersionMissingContent {
-		return err
+	err := r.region.Peers.Check(ctx, r.localShard(), feature.MissingContent)
+	if errors.Is(err, feature.ErrNotFinalized) {
+		return fmt.Errorf("the content of event %s is missing: %w", e.ID(), err)
 	}
-	return fmt.Errorf("the content of event %s is missing: finalize the upgrade to copy it as missing", e.ID())
+	return err
 }
 
 // warnClockAhead logs an error if a region stamps events far in the future, at most once per alarmInterval.

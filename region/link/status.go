@@ -11,8 +11,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -57,40 +57,39 @@ func (l *Links) Stuck() map[string]error {
 	return errs
 }
 
-// VersionErrors implements peers.Links. It returns the regions in which entries of a version have no effect yet, with
-// the reasons.
-func (l *Links) VersionErrors(ctx context.Context, version uint32) map[string]error {
-	check := func(ctx context.Context, p *peer) (struct{}, error) { return struct{}{}, p.checkVersion(ctx, version) }
+// FeatureErrors implements peers.Links.
+func (l *Links) FeatureErrors(ctx context.Context, f feature.Feature) map[string]error {
+	ask := func(ctx context.Context, p *peer) (uint32, error) { return p.askVersion(ctx) }
 	errs := make(map[string]error)
-	for _, a := range fanout.Each(ctx, askTimeout, l.sortedPeers(), check) {
-		if a.Err != nil {
-			errs[a.From.name] = a.Err
+	for _, a := range fanout.Each(ctx, askTimeout, l.sortedPeers(), ask) {
+		switch name := a.From.name; {
+		case a.Err != nil:
+			errs[name] = a.Err
+		case !f.IsIn(a.Value):
+			errs[name] = f.MissingIn(name)
 		}
 	}
 	return errs
 }
 
-// checkVersion returns an error if the region's log has an earlier version, or does not answer.
-func (p *peer) checkVersion(ctx context.Context, version uint32) error {
+// askVersion returns the lowest entry version of the region's shards, and remembers it for Links.Info.
+func (p *peer) askVersion(ctx context.Context) (uint32, error) {
 	ctx, cancel, err := p.whileReachable(ctx)
 	if err != nil {
-		return plainError(err, noAnswer)
+		return 0, plainError(err, noAnswer)
 	}
 	defer cancel()
 
 	reply, err := p.client.Greet(ctx, &linkpb.GreetRequest{Version: true})
 	if err != nil {
-		return plainError(p.fromStatus(err), noAnswer)
+		return 0, plainError(p.fromStatus(err), noAnswer)
 	}
 
+	version := max(reply.GetVersion(), state.VersionFirstRelease) // the first release does not report its version
 	p.mu.Lock()
-	p.info.Version = max(reply.GetVersion(), state.VersionFirstRelease) // the first release does not report its version
-	p.mu.Unlock()
-
-	if reply.GetVersion() < version {
-		return peers.ErrEarlierVersion
-	}
-	return nil
+	defer p.mu.Unlock()
+	p.info.Version = version
+	return version, nil
 }
 
 const (

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -83,8 +84,7 @@ func (r *reader) updateZones(ctx context.Context) error {
 		return nil
 	}
 
-	bootstrap, err := r.localShard().Bootstrap(ctx)
-	if err != nil || bootstrap.GetInUse() < state.VersionZones { // an earlier log would store a room without its zone
+	if hasZones, err := r.region.Peers.Has(ctx, r.localShard(), feature.PinnedRooms); err != nil || !hasZones {
 		return err
 	}
 

@@ -6,8 +6,8 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -146,7 +146,7 @@ func (w *worker) examineIn(l commitlog.LeaderView, conv event.Conv, reviews []*r
 	var users []string
 	for _, r := range reviews {
 		r.order = order
-		r.canCorrect = l.Version() >= state.VersionCorrections
+		r.canCorrect = feature.Corrections.IsIn(l.Version())
 		if chat == nil || !w.isReachable(r.settings) {
 			continue
 		}

@@ -8,7 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // UnsubscribePath is the path of a digest's unsubscribe link. Its query has user and key.
@@ -25,7 +25,7 @@ func (w *worker) unsubscribeLink(ctx context.Context, x *logpb.NotificationSetti
 			version = l.Version()
 			return nil
 		})
-		if err != nil || version < state.VersionUnsubscribe {
+		if err != nil || !feature.UnsubscribeLinks.IsIn(version) {
 			return "", err
 		}
 

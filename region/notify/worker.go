@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -194,7 +195,7 @@ func (w *worker) awaitUpgrade(ctx context.Context) error {
 			version = l.Version()
 			return nil
 		})
-		if err != nil || version >= state.VersionNotifications {
+		if err != nil || feature.Notifications.IsIn(version) {
 			return err
 		}
 

@@ -1,5 +1,5 @@
 // Package peers has what a node knows about the other regions: their names, what each last reported about itself, and
-// how far this region has replicated their commit logs.
+// how far this region has replicated their commit logs. It also answers whether a feature is available (features.go).
 //
 // # Guarantees
 //

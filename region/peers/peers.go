@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -21,9 +22,9 @@ type Links interface {
 	LastRows(ctx context.Context, region string) ([]uint64, error)
 	// Positions returns the positions of a region. It fails while a shard of that region has no leader.
 	Positions(ctx context.Context, region string) (Positions, error)
-	// VersionErrors returns the regions in which entries of a version have no effect yet. Each error is
-	// ErrEarlierVersion, or says why the region is unreachable.
-	VersionErrors(ctx context.Context, version uint32) map[string]error
+	// FeatureErrors asks all regions for their entry version, and returns those that don't confirm a feature. Each
+	// error is a *feature.Error, or says why the region is unreachable.
+	FeatureErrors(ctx context.Context, f feature.Feature) map[string]error
 }
 
 // Info is what another region last sent about itself.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -84,7 +85,7 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 		return nil, fmt.Errorf("read the list of regions: %w", err)
 	}
 
-	r := &roster{regions: make(map[string]*Absentee), hasRecords: stored.GetVersion() >= state.VersionRoster}
+	r := &roster{regions: make(map[string]*Absentee), hasRecords: feature.Roster.IsIn(stored.GetVersion())}
 	for _, name := range stored.GetKnown() {
 		r.add(name)
 	}
@@ -119,7 +120,7 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 func (p *Peers) Enlist(ctx context.Context, stored *logpb.Roster) error {
 	own := state.FindRegion(stored.GetRecords(), p.name)
 	isMissing := own == nil || (own.GetIsRemoved() && stored.GetNewUsersHome() == "")
-	if !isMissing || stored.GetVersion() < state.VersionRoster || len(p.Names()) == 0 {
+	if !isMissing || !feature.Roster.IsIn(stored.GetVersion()) || len(p.Names()) == 0 {
 		return nil
 	}
 
@@ -130,7 +131,7 @@ func (p *Peers) Enlist(ctx context.Context, stored *logpb.Roster) error {
 // RecordRemoval records that an operator has removed a region, if the entry version supports that.
 func (p *Peers) RecordRemoval(ctx context.Context, name string) error {
 	stored, err := p.Refresh(ctx)
-	if err != nil || stored.GetVersion() < state.VersionRoster {
+	if err != nil || !feature.Roster.IsIn(stored.GetVersion()) {
 		return err
 	}
 
@@ -198,16 +199,6 @@ func (p *Peers) Unlinked() (names []string) {
 // All returns the linked regions, and then the Unlinked ones, to which every request fails as unavailable. It replaces
 // Names wherever a conclusion needs an answer from every region.
 func (p *Peers) All() []string { return slices.Concat(p.Names(), p.Unlinked()) }
-
-// VersionErrors is Links.VersionErrors, and also has an error for each Unlinked region.
-func (p *Peers) VersionErrors(ctx context.Context, version uint32) map[string]error {
-	errs := make(map[string]error)
-	maps.Copy(errs, p.Links.VersionErrors(ctx, version))
-	for _, name := range p.Unlinked() {
-		errs[name] = fmt.Errorf("%s has no link to it", p.name)
-	}
-	return errs
-}
 
 // NoLinkError returns a shard.ErrUnavailable that tells an operator what to do about an absentee.
 func (p *Peers) NoLinkError(region string) error {

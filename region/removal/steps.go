@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
@@ -53,8 +54,8 @@ func (a *attempt) checkRegions(ctx context.Context) error {
 
 	for i, name := range regions {
 		s := replies[i]
-		if s.GetVersion() < state.VersionRemoval {
-			add("the upgrade of %s is not finalized: run parley admin finalize-upgrade there", name)
+		if !feature.RegionRemoval.IsIn(s.GetVersion()) {
+			add("%v", feature.RegionRemoval.MissingIn(name))
 		}
 		if s.GetAnswers() {
 			add("%s is not lost: it still responds to %s. Run the command on one of its nodes, without --lost",

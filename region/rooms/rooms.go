@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/internal/invitations"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
@@ -43,24 +44,9 @@ type Rooms struct{ cfg Config }
 // New returns the Rooms of a region.
 func New(cfg Config) *Rooms { return &Rooms{cfg} }
 
-// CheckSupported returns a Refusal while this region or another one would ignore the settings of a room, or a change
-// with one of these texts.
-func (r *Rooms) CheckSupported(ctx context.Context, conv event.Conv, settings ...string) error {
-	version := state.SettingsVersion(settings...)
-	b, err := r.cfg.Shards.Of(conv).Bootstrap(ctx)
-	if err != nil || (b.GetInUse() >= version && r.cfg.Peers.CheckVersions(version) == nil) {
-		return err
-	}
-
-	return &state.Refusal{
-		Code:    state.Unsupported,
-		Message: "This isn't available until the upgrade of all regions is finalized.",
-	}
-}
-
 // Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
 func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
-	if err := r.CheckSupported(ctx, conv); err != nil {
+	if err := r.cfg.Peers.Check(ctx, r.cfg.Shards.Of(conv), feature.PublicRooms); err != nil {
 		return err
 	}
 
@@ -88,7 +74,8 @@ func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string)
 }
 
 func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
-	if err := r.CheckSupported(ctx, conv, change.GetSettings()...); err != nil {
+	needed := feature.RoomManagement.WithSettings(change.GetSettings()...)
+	if err := r.cfg.Peers.Check(ctx, r.cfg.Shards.Of(conv), needed); err != nil {
 		return err
 	}
 

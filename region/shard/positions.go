@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/querypb"
 )
 
@@ -46,7 +47,7 @@ func (s Shard) CheckPosition(ctx context.Context, b *logpb.Bootstrap, x *logpb.P
 		return fmt.Errorf("%w: %s", ErrRolledBack, state.DescribeRollback(r))
 	}
 
-	switch isEarlier := b.GetInUse() < state.VersionTenures; {
+	switch isEarlier := !feature.RollbackDetection.IsIn(b.GetInUse()); {
 	case !state.SameLog(x.GetOrigin(), b.GetOrigin()), isEarlier && x.GetTenure() == 0:
 		return nil
 	case isEarlier: // only a rollback lowers the version. This log can't record that, so it refuses each reader

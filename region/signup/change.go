@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -109,8 +109,8 @@ func addEarlyProfiles(ctx context.Context, sh shard.Shard) error {
 func (a *Agreement) survey(
 	ctx context.Context, number int, b *logpb.Bootstrap, list []string,
 ) (map[string]*logpb.SignUpReply, error) {
-	if b.GetInUse() < state.VersionSignUp {
-		return nil, notFinalized(a.name)
+	if !feature.SignUpRule.IsIn(b.GetInUse()) {
+		return nil, feature.SignUpRule.MissingIn(a.name)
 	}
 	linked := a.linked()
 	if len(list) > 0 && !slices.Equal(list, linked) {
@@ -154,8 +154,8 @@ func checkUnlinked(rule *logpb.SignUpRule, linked []string) error {
 // checkReply returns an error unless a region lets a shard take its next step toward a list.
 func checkReply(region string, reply *logpb.SignUpReply, list []string, isSecondStep bool) error {
 	switch theirs := reply.GetConfigured(); {
-	case reply.GetVersion() < state.VersionSignUp:
-		return notFinalized(region)
+	case !feature.SignUpRule.IsIn(reply.GetVersion()):
+		return feature.SignUpRule.MissingIn(region)
 	case isSecondStep && slices.Equal(reply.GetNext(), list):
 		return nil
 	case len(theirs) == 0 && len(list) > 0:
@@ -171,11 +171,6 @@ func checkReply(region string, reply *logpb.SignUpReply, list []string, isSecond
 	return nil
 }
 
-func notFinalized(region string) error {
-	return fmt.Errorf("the upgrade of %s is not finalized: upgrade it, and run parley admin finalize-upgrade there",
-		region)
-}
-
 // ask returns the reply of another region.
 func (a *Agreement) ask(ctx context.Context, region string, number int) (*logpb.SignUpReply, error) {
 	ctx, cancel := progress.WithTimeout(ctx, askTimeout)
@@ -183,7 +178,7 @@ func (a *Agreement) ask(ctx context.Context, region string, number int) (*logpb.
 
 	switch reply, err := a.remote.SignUp(ctx, region, number); {
 	case errors.Is(err, shard.ErrUnsupported):
-		return nil, notFinalized(region)
+		return nil, feature.SignUpRule.MissingIn(region)
 	case err != nil:
 		return nil, fmt.Errorf("%s doesn't respond: %w", region, err)
 	default:

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // From entry version 8 on, the commit log owns the region's partition: the database gets an event only through the log,
@@ -60,8 +61,7 @@ func (w *writer) leaveToLog(ctx context.Context, c *changes) error {
 
 // isOwnedByLog reports whether older events reach the partition through the log.
 func (w *writer) isOwnedByLog(ctx context.Context) (bool, error) {
-	bootstrap, err := w.shard.Bootstrap(ctx)
-	return bootstrap.GetInUse() >= state.VersionDatabaseBackfill, err
+	return w.region.Peers.Has(ctx, w.shard, feature.DatabaseBackfill)
 }
 
 // Examine implements history.Database.

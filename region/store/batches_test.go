@@ -81,7 +81,8 @@ func TestStatementsOfLargeRoomsStayBelow16MiB(t *testing.T) {
 		e.Stamp.TS = int64(i)
 		c.events[eventID{room, e.ID()}] = e
 	}
-	w := &writer{s: st, shard: newTestRegion(t, "us-east", url).Shards()[0]}
+	us := newTestRegion(t, "us-east", url)
+	w := &writer{s: st, region: us.Region, shard: us.Shards()[0]}
 	require.NoError(t, w.writeCopy(t.Context(), c, position{}, position{origin: "us-east.1", row: 1}))
 	require.Equal(t, []string{fmt.Sprint(members)}, rows(t, url, "SELECT count(*)::text FROM members"))
 	require.Equal(t, []string{"100"}, rows(t, url, "SELECT count(*)::text FROM events"))
@@ -113,7 +114,8 @@ func TestLongConversationIsDeletedInBatches(t *testing.T) {
 	st, err := Open(Config{URL: url, Region: "us-east"})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, st.Close()) }()
-	w := &writer{s: st, shard: newTestRegion(t, "us-east", url).Shards()[0]}
+	us := newTestRegion(t, "us-east", url)
+	w := &writer{s: st, region: us.Region, shard: us.Shards()[0]}
 	c := newChanges("us-east")
 	c.dropReplica(room)
 	require.NoError(t, st.transact(t.Context(), func(b *pgx.Batch, queries map[string]string) {
@@ -156,7 +158,9 @@ func TestManyRowsAreUpdatedInBatches(t *testing.T) {
 	c.events[eventID{room, deletion.ID()}] = deletion
 	c.withDeletions = append(c.withDeletions, room)
 	c.homes["ann"] = &logpb.UserHome{User: "ann", Home: "eu-west", Moves: 1}
-	require.NoError(t, (&writer{s: st, shard: newTestRegion(t, "us-east", url).Shards()[0]}).writeCopy(t.Context(), c, position{}, position{origin: "us-east.1", row: 1}))
+	us := newTestRegion(t, "us-east", url)
+	w := &writer{s: st, region: us.Region, shard: us.Shards()[0]}
+	require.NoError(t, w.writeCopy(t.Context(), c, position{}, position{origin: "us-east.1", row: 1}))
 	require.Equal(t, []string{"0"}, rows(t, url, "SELECT count(*)::text FROM events WHERE text <> ''"))
 	require.Equal(t, []string{fmt.Sprintf("ann eu-west %d", n), fmt.Sprintf("ben us-east %d", n)},
 		rows(t, url, "SELECT member || ' ' || home || ' ' || count(*) FROM members GROUP BY member, home ORDER BY 1"))

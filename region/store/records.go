@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/keyring"
 )
 
@@ -30,7 +31,7 @@ var completeKey = []byte{0}
 // backup of an earlier version could not take them all.
 func (w *writer) startRecords(ctx context.Context, at position, restored uint32) (bool, error) {
 	bootstrap, err := w.shard.Bootstrap(ctx)
-	if err != nil || bootstrap.GetInUse() < state.VersionDatabaseCopies {
+	if err != nil || !feature.DatabaseCopies.IsIn(bootstrap.GetInUse()) {
 		return false, err
 	}
 
@@ -46,7 +47,7 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 	}
 
 	defer w.beginTask("copying records to the database")()
-	if restored < state.VersionDatabaseCopies {
+	if !feature.DatabaseCopies.IsIn(restored) {
 		early, late := state.CopyPrefixes(bootstrap.GetInUse())
 		if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, slices.Concat(early, late)...); err != nil {
 			return false, err
@@ -267,5 +268,5 @@ func (w *writer) confirmRecords(ctx context.Context) (bool, error) {
 	if err == nil && bootstrap.GetAwaitsDatabase() {
 		err = w.appendToLog(ctx, logpb.RestoreStep_EARLY_RECORDS_DONE)
 	}
-	return err == nil && bootstrap.GetInUse() >= state.VersionRestore, err
+	return err == nil && feature.RestoreSteps.IsIn(bootstrap.GetInUse()), err
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -46,8 +47,8 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {
 		return err
 	}
-	w.hasRecords.Store(version >= state.VersionDatabaseCopies)
-	if version >= state.VersionRestore {
+	w.hasRecords.Store(feature.DatabaseCopies.IsIn(version))
+	if feature.RestoreSteps.IsIn(version) {
 		if _, err := w.confirmRecords(ctx); err != nil {
 			return err
 		}
@@ -272,10 +273,6 @@ func (w *writer) restoreConversation(ctx context.Context, c storedConversation, 
 	return events, cmp.Or(w.restoreMarks(ctx, c, own), bad, err)
 }
 
-// errNeedsUpgrade is why a log of an earlier version rejects a conversation.
-var errNeedsUpgrade = fmt.Errorf("the region has no member in it, which needs entry version %d: "+
-	"run parley admin finalize-upgrade", state.VersionRestore)
-
 // createConversation creates a conversation that the log lacks, with the members in the database, and returns the log's
 // snapshot of it. Its events, which follow, have the exact memberships.
 func (w *writer) createConversation(ctx context.Context, c storedConversation) (*logpb.ConversationSnapshot, error) {
@@ -296,7 +293,7 @@ func (w *writer) createConversation(ctx context.Context, c storedConversation) (
 		}
 		return 1
 	}
-	// Before state.VersionRestore, the first snapshot needs a member whose home is here.
+	// Without feature.RestoreSteps, the first snapshot needs a member whose home is here.
 	slices.SortStableFunc(members, func(a, b event.Member) int { return rankHome(a) - rankHome(b) })
 
 	for more := true; more; more = len(members) > 0 {
@@ -314,7 +311,8 @@ func (w *writer) createConversation(ctx context.Context, c storedConversation) (
 
 	own, err := w.shard.ConversationSnapshot(ctx, c.id)
 	if err == nil && own == nil {
-		return nil, badDataError{errNeedsUpgrade}
+		missing := feature.RestoreSteps.MissingIn(w.s.cfg.Region)
+		return nil, badDataError{fmt.Errorf("the region has no member in it: %w", missing)}
 	}
 	return own, err
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // memberScanRows is how many events one query searches for joins and leaves, which have no index of their own.
@@ -24,8 +25,7 @@ func (w *writer) restoreLeaves(
 	if own.GetKind() != event.ConvRoom {
 		return nil
 	}
-	bootstrap, err := w.shard.Bootstrap(ctx)
-	if err != nil || bootstrap.GetInUse() < state.VersionRestoredLeaves {
+	if canRestore, err := w.region.Peers.Has(ctx, w.shard, feature.RestoredLeaves); err != nil || !canRestore {
 		return err
 	}
 

@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -67,7 +67,7 @@ var explanations = []struct{ cause, refusal error }{
 	{accounts.ErrNoAccount, errSignedOut},
 	{auth.ErrInvalid, errSignedOut},
 	{auth.ErrExpired, errSignedOut},
-	{peers.ErrEarlierVersion, errUpgrading},
+	{feature.ErrNotFinalized, errUpgrading},
 	{shard.ErrUnsupported, errUpgrading},
 	{shard.ErrUnavailable, errTryAgain},
 	{context.DeadlineExceeded, errTryAgain},

@@ -19,7 +19,7 @@ var blockFrames = []declaration{
 // block blocks the other user of a direct conversation. All sessions of both users learn of it from the commit log, and
 // the hub hides their status from each other.
 func block(ctx context.Context, s *Session, f *wire.Block) (wire.ServerFrame, error) {
-	if f.Conv.IsGroup() { // a log before state.VersionGroups would accept it, and then refuse every member's messages
+	if f.Conv.IsGroup() { // a log without feature.Groups would accept it, and then refuse every member's messages
 		return nil, refusal(state.Forbidden, state.NoGroupBlocks)
 	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: state.BlockUser})

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 var callFrames = []declaration{
@@ -43,18 +44,10 @@ type CallRelay interface {
 	IsForced() bool
 }
 
-var errNoCalls = refusal(state.Unsupported, "Calls aren't available until the server's upgrade is complete.")
-
-// checkCalls returns errNoCalls unless all regions have finalized their upgrade. Nodes of an earlier version would
-// forward a signal without its payload.
-func (n *Node) checkCalls(ctx context.Context, user string) error {
-	return n.checkFinalized(ctx, user, state.VersionCalls, errNoCalls)
-}
-
 // callParties returns the user and the other member of a conversation, if the two may call each other there. It is the
 // only place that decides this.
 func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Member, error) {
-	if err := s.checkCalls(ctx, s.User); err != nil {
+	if err := s.checkFeature(ctx, s.User, feature.Calls); err != nil {
 		return nil, err
 	}
 	view, err := s.view(ctx, conv)
@@ -161,7 +154,7 @@ func (n *Node) recordCall(ctx context.Context, user string, f *wire.ReportCall) 
 	}
 
 	if f.State == wire.CallStarted && f.ReportsAnswer && !result.Dup &&
-		n.checkFinalized(ctx, user, state.VersionCallAnswers, errNoCalls) == nil {
+		n.checkFeature(ctx, user, feature.CallAnswers) == nil {
 		n.awaitAnswer(user, *f)
 	}
 	return nil
@@ -169,7 +162,7 @@ func (n *Node) recordCall(ctx context.Context, user string, f *wire.ReportCall) 
 
 // getICE returns the relay of the region that serves the user.
 func getICE(ctx context.Context, s *Session, f *wire.GetICE) (wire.ServerFrame, error) {
-	if err := s.checkCalls(ctx, s.User); err != nil {
+	if err := s.checkFeature(ctx, s.User, feature.Calls); err != nil {
 		return nil, err
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -25,15 +26,6 @@ var encryptionFrames = []declaration{
 		route("POST /v1/records/query"),
 }
 
-var errNoEncryption = refusal(state.Unsupported,
-	"End-to-end encryption isn't available until the server's upgrade is complete.")
-
-// checkEncryption returns errNoEncryption unless all regions have finalized their upgrade. A region on an earlier
-// version would accept plain text, and lose signed records.
-func (n *Node) checkEncryption(ctx context.Context, user string) error {
-	return n.checkFinalized(ctx, user, state.VersionEncryption, errNoEncryption)
-}
-
 func addRecordsCost(f *wire.AddRecords) int {
 	size := 0
 	for _, record := range f.Records {
@@ -43,7 +35,7 @@ func addRecordsCost(f *wire.AddRecords) int {
 }
 
 func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.ServerFrame, error) {
-	if err := s.checkEncryption(ctx, s.User); err != nil {
+	if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
 		return nil, err
 	}
 
@@ -74,7 +66,7 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 // getRecords responds with a page of each set that differs from the client's copy. It leaves out the private
 // records of other users, so a page may be empty although more follow.
 func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.ServerFrame, error) {
-	if err := s.checkEncryption(ctx, s.User); err != nil {
+	if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
 		return nil, err
 	}
 

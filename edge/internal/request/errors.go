@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
@@ -36,10 +37,12 @@ func refusal(code state.Code, format string, args ...any) error {
 	return &state.Refusal{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
-// errorFrame returns the response for a handler's error. Only a state.Refusal reaches the client with its own message.
+// errorFrame returns the response for a handler's error. Only a state.Refusal or a feature.Error reaches the client
+// with its own message.
 func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error {
 	e := &wire.Error{Re: id, Conv: conv}
 	var refused *state.Refusal
+	var missing *feature.Error
 	var unconfirmed *homes.UnconfirmedError
 	switch {
 	case errors.As(err, &unconfirmed):
@@ -51,6 +54,9 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 	case errors.As(err, &refused) && refused.Code != state.Moved && refused.Code != state.BacklogFull:
 		e.Code = string(refused.Code)
 		e.Message = refused.Message
+	case errors.As(err, &missing):
+		e.Code = wire.CodeUnsupported
+		e.Message = missing.Sentence()
 	case errors.Is(err, history.ErrOutOfReach):
 		s.Log.Info("request failed temporarily", "err", err)
 		e = unavailableIn(id, conv, "Older messages are temporarily unavailable.")

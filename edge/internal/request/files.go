@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files"
 )
 
@@ -27,7 +28,7 @@ var errNoFiles = refusal(wire.CodeUnsupported, "files: not enabled in this regio
 func uploadedFiles(s *Session, f *wire.Send) ([]*logpb.File, error) {
 	ctx, cancel := context.WithTimeout(s.Context, fileTimeout)
 	defer cancel()
-	if err := s.Region.Peers.CheckField(ctx, s.Region.ShardOf(f.Conv), "files"); err != nil {
+	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(f.Conv), feature.Files); err != nil {
 		return nil, err
 	}
 

@@ -5,9 +5,8 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
-
-var errNoGroups = refusal(state.Unsupported, "Group messages aren't available until the server's upgrade is finalized.")
 
 // groupOf returns the ID of the group of some members, if all regions support groups.
 func (s *Session) groupOf(ctx context.Context, members []event.Member) (event.Conv, error) {
@@ -15,5 +14,5 @@ func (s *Session) groupOf(ctx context.Context, members []event.Member) (event.Co
 	if err != nil {
 		return conv, refusal(state.BadRequest, "%v", err)
 	}
-	return conv, s.checkFinalized(ctx, s.User, state.VersionGroups, errNoGroups)
+	return conv, s.checkFeature(ctx, s.User, feature.Groups)
 }

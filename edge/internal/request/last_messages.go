@@ -2,7 +2,6 @@ package request
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -11,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,7 +35,7 @@ func (r *listReader) withLastMessages(ctx context.Context, views []*state.View) 
 
 	waiting, cancel := context.WithTimeout(ctx, lastMessagesTimeout)
 	defer cancel()
-	canFetch := r.checkFinalized(waiting, r.User, state.VersionCurrentState, errors.ErrUnsupported) == nil
+	canFetch := r.checkFeature(waiting, r.User, feature.RemotePages) == nil
 
 	for attempt := 0; canFetch && attempt < lastMessageAttempts; attempt++ {
 		r.fetchLastMessages(waiting, missing)

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 )
 
@@ -25,15 +26,12 @@ var messageFrames = []declaration{
 		keyedRoute("POST /v1/conversations/{conv}/messages/{origin}/{seq}/reactions", `{"kind":"reaction"}`),
 }
 
-var errNoParticipants = refusal(wire.CodeUnsupported,
-	"token: participants can't send until an operator finalizes the upgrade of this region")
-
 // send passes a message to the commit log, which keeps a session's messages and their responses in order.
 func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, error) {
 	receivedAt := s.Latency.Now()
 	start := time.Now()
 	if s.isParticipant() { // a leader with an earlier binary would ignore AsMember
-		if err := s.checkFinalizedHere(ctx, s.User, state.VersionParticipants, errNoParticipants); err != nil {
+		if err := s.checkFeature(ctx, s.User, feature.Participants); err != nil {
 			return refuseMessage(s, f, receivedAt, err), nil
 		}
 	}
@@ -151,7 +149,7 @@ func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
-	if err := s.Region.Peers.CheckField(ctx, s.Region.ShardOf(f.Conv), "forward"); err != nil {
+	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(f.Conv), feature.Forwarding); err != nil {
 		return nil, "", err
 	}
 

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 var notificationFrames = []declaration{
@@ -118,14 +119,10 @@ func checkConvSettings(ctx context.Context, s *Session, f *wire.Notify) error {
 		return s.checkMember(ctx, f.Conv)
 	}
 
-	canSave, err := s.Region.Accounts.CanSave(ctx, s.User)
-	switch {
-	case err != nil:
+	if err := s.Region.Peers.Check(ctx, s.Region.UserShard(s.User), feature.SavedMessages); err != nil {
 		return err
-	case !canSave:
-		return refusal(wire.CodeUnsupported,
-			"saved: needs entry version %d: an operator can finalize the upgrade", state.VersionBookmarks)
-	case !*f.Saved && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil:
+	}
+	if !*f.Saved && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil {
 		return nil
 	}
 	return s.checkMember(ctx, f.Conv)

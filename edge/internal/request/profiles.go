@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 var profileFrames = []declaration{
@@ -144,7 +145,8 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 
 	response := &wire.Profiles{Re: f.ID, Users: make([]wire.Profile, len(f.Users))}
 	if slices.Contains(f.Users, s.User) {
-		if response.CanSetStatus, err = s.Region.Directory.CanChangeProfile(ctx, s.User); err != nil {
+		response.CanSetStatus, err = s.Region.Peers.Has(ctx, s.Region.UserShard(s.User), feature.ProfileStatus)
+		if err != nil {
 			return nil, err
 		}
 	}

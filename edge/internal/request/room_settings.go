@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/rooms"
 )
 
@@ -54,7 +55,8 @@ func deleteRoom(ctx context.Context, s *Session, f *wire.DeleteRoom) (wire.Serve
 func configureRoom(
 	ctx context.Context, s *Session, id uint64, conv event.Conv, settings ...string,
 ) (wire.ServerFrame, error) {
-	if err := s.Region.Rooms.CheckSupported(ctx, conv, settings...); err != nil {
+	needed := feature.RoomSettings.WithSettings(settings...)
+	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), needed); err != nil {
 		return nil, err
 	}
 	change := &logpb.ConversationChange{Conv: conv[:], By: s.User, Settings: settings}
@@ -80,5 +82,5 @@ func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.C
 	if settings == nil {
 		return nil, nil
 	}
-	return settings, s.Region.Rooms.CheckSupported(ctx, conv, settings...)
+	return settings, s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), feature.RoomSettings.WithSettings(settings...))
 }

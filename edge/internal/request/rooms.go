@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/rooms"
 )
 
@@ -34,7 +35,7 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 		return nil, refusal(state.BadRequest, "members: want at most one other user in a direct conversation")
 	}
 	if f.Encrypted {
-		if err := s.checkEncryption(ctx, s.User); err != nil {
+		if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
 			return nil, err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -125,7 +126,10 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 
 	r := &listReader{Session: s, isPartial: true}
 	views, err := readShards(ctx, r, func(ctx context.Context, sh shard.Shard) ([]*logpb.ThreadView, error) {
-		return followedIn(ctx, sh, q)
+		if err := s.Region.Peers.Check(ctx, sh, feature.FollowedThreads); err != nil {
+			return nil, err // an empty list wouldn't tell clients that threads are unsupported
+		}
+		return sh.Threads(ctx, q)
 	})
 	if err != nil {
 		return nil, err
@@ -152,19 +156,6 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		}
 	}
 	return response, nil
-}
-
-// followedIn lists a user's threads in a shard. It fails if the shard doesn't store threads yet, which tells clients
-// that they are unsupported.
-func followedIn(ctx context.Context, sh shard.Shard, q *logpb.ThreadsQuery) ([]*logpb.ThreadView, error) {
-	bootstrap, err := sh.Bootstrap(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if bootstrap.GetInUse() < state.VersionThreads {
-		return nil, refusal(state.Unsupported, "t: not supported until the upgrade of your region is finalized")
-	}
-	return sh.Threads(ctx, q)
 }
 
 func describeThread(v *logpb.ThreadView) *wire.Thread {

@@ -9,8 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 var (
@@ -80,10 +79,10 @@ func explainIncomplete(err error) error {
 func (b *Backend) describeAccountChange(ctx context.Context, user string) (result AccountResult) {
 	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Region.Peers.VersionErrors(ctx, state.VersionAccounts) {
+	for name, err := range b.Region.Peers.FeatureErrors(ctx, feature.Deactivation) {
 		why := err.Error() + ". The region will apply the change once it is reachable"
-		if errors.Is(err, peers.ErrEarlierVersion) {
-			why = err.Error() + ". The region accepts new tokens for the user until its upgrade is finalized"
+		if errors.Is(err, feature.ErrNotFinalized) {
+			why = err.Error() + ". Until then, the region accepts new tokens for the user"
 		}
 		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: why})
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -87,8 +87,8 @@ func (b *Backend) checkHealthHere(ctx context.Context, _ struct{}) (none struct{
 		switch bootstrap, err := sh.Bootstrap(ctx); {
 		case err != nil:
 			return none, err
-		case bootstrap.GetInUse() < state.VersionRoaming:
-			return none, errors.New("its upgrade is not finalized")
+		case !feature.Roaming.IsIn(bootstrap.GetInUse()):
+			return none, feature.Roaming.MissingIn(b.RegionName)
 		case bootstrap.GetNewUsersHome() != "":
 			return none, errors.New("it is being emptied")
 		}

@@ -1,12 +1,14 @@
 package admin
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // fail responds with an error: as a problem to an administrator, and as plain text to an operator.
@@ -21,6 +23,9 @@ func failWithStatus(w http.ResponseWriter, r *http.Request, err error, status in
 	}
 	p := problem.Of(err)
 	if callerOf(r.Context()).isAdministrator {
+		if missing, ok := errors.AsType[*feature.Error](err); ok { // an administrator can't finalize an upgrade
+			p.Message = missing.Sentence()
+		}
 		edge.WriteError(w, &wire.Error{Code: p.Code, Message: p.Message})
 	} else {
 		http.Error(w, p.Message, status)

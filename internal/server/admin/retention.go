@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/retention"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -174,8 +175,8 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 		result.Days = old.GetInstallation().GetDays()
 	}
 
-	if err := b.Region.Peers.CheckVersions(state.VersionRetention); err != nil && result.Days > 0 {
-		return result, problem.Errorf(wire.CodeUnsupported, "Retention is %v.", err)
+	if err := b.Region.Peers.CheckOthers(feature.Retention); err != nil && result.Days > 0 {
+		return result, err
 	}
 
 	exists := b.previewRetention(ctx, policy, &result)

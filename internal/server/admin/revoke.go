@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 var revokeRoute = route{"/revoke", fullAccess, anyUser, jsonHandler((*Backend).revoke)}
@@ -85,8 +85,8 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Region.Peers.VersionErrors(othersCtx, state.VersionRevocations) {
-		again := errors.Is(err, peers.ErrEarlierVersion)
+	for name, err := range b.Region.Peers.FeatureErrors(othersCtx, feature.Revocations) {
+		again := errors.Is(err, feature.ErrNotFinalized)
 		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: err.Error(), Again: again})
 	}
 	sortPending(result.Pending)

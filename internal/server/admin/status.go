@@ -9,7 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/slo"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -162,14 +162,12 @@ func (b *Backend) checkDatabase(ctx context.Context, s *Status) {
 
 	s.LacksDatabase = slices.ContainsFunc(b.Region.Shards(), func(sh shard.Shard) bool {
 		position, err := sh.StorePosition(ctx)
-		return err == nil && !position.IsUntrimmed && trimsAreReported(ctx, sh)
+		if err != nil || position.IsUntrimmed {
+			return false
+		}
+		// An earlier leader can't say that it has never trimmed content.
+		return b.Region.Peers.Check(ctx, sh, feature.MissingContent) == nil
 	})
-}
-
-// trimsAreReported reports whether a shard's leader is recent enough to say that it has never trimmed content.
-func trimsAreReported(ctx context.Context, sh shard.Shard) bool {
-	b, err := sh.Bootstrap(ctx)
-	return err == nil && b.GetInUse() >= state.VersionMissingContent
 }
 
 func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {

@@ -17,15 +17,15 @@ func encryptionPart(n *Node) part {
 		start: func(ctx context.Context) (err error) {
 			n.metrics.register(n.keyring)
 			n.encryption, err = encryption.Start(ctx, encryption.Config{
-				Node:          n.cfg.Node,
-				Keyring:       n.keyring,
-				Shards:        n.region.Shards(),
-				Members:       n.members,
-				Placement:     n.cluster.Placement,
-				IsRestored:    n.recovery.Requested && n.recovery.Backup != "",
-				VersionErrors: n.region.Peers.VersionErrors,
-				Report:        n.report.Region,
-				Logger:        n.log,
+				Node:       n.cfg.Node,
+				Keyring:    n.keyring,
+				Shards:     n.region.Shards(),
+				Peers:      n.region.Peers,
+				Members:    n.members,
+				Placement:  n.cluster.Placement,
+				IsRestored: n.recovery.Requested && n.recovery.Backup != "",
+				Report:     n.report.Region,
+				Logger:     n.log,
 			})
 			return err
 		},

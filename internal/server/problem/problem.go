@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -31,7 +31,7 @@ func Of(err error) *Error {
 	switch {
 	case errors.As(err, &known):
 		p.Code = known.Code
-	case IsUnfinalized(err), errors.Is(err, shard.ErrUnsupported), errors.Is(err, peers.ErrEarlierVersion):
+	case IsUnfinalized(err), errors.Is(err, shard.ErrUnsupported), errors.Is(err, feature.ErrNotFinalized):
 		p.Code = wire.CodeUnsupported
 	case errors.Is(err, shard.ErrUnavailable), errors.Is(err, context.DeadlineExceeded):
 		p.Code = wire.CodeUnavailable

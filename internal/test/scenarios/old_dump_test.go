@@ -315,7 +315,7 @@ func TestStatusNamesTheErrorOfAStuckLink(t *testing.T) {
 					return err
 				}
 				aa, cc := s.Links[0], s.Links[1]
-				if !aa.IsDown() || !strings.Contains(aa.Why, "finalize the upgrade") || aa.LagRows == nil || cc.IsDown() {
+				if !aa.IsDown() || !strings.Contains(aa.Why, "parley admin finalize-upgrade") || aa.LagRows == nil || cc.IsDown() {
 					return fmt.Errorf("links: %+v", s.Links)
 				}
 				return nil

@@ -388,7 +388,7 @@ func TestSignUpNeedsEveryRegionUntilAllAreUpgraded(t *testing.T) {
 	cfg := worldtest.Config{Configure: registrationOnly, EntryVersions: map[string]uint32{"cc": 4}}
 	run(t, cfg, func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
-		aa.waitUntilChangeWaits("the upgrade of cc is not finalized")
+		aa.waitUntilChangeWaits("until the upgrade of cc is finalized")
 		cc.signUp("cid", proceed)
 		w.separate(cc, aa, bb)
 		aa.requireNoSignUp("dan")

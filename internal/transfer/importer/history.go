@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
@@ -50,9 +51,7 @@ func (s *Session) Target(ctx context.Context) (Target, error) {
 func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, error) {
 	days, err := im.RetentionDays(ctx)
 	public, listErr := im.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
-	bootstrap, bootstrapErr := im.Region.UserShard(event.Administrator).Bootstrap(ctx)
-	hasGroups := bootstrap.GetInUse() >= state.VersionGroups &&
-		im.Region.Peers.CheckVersions(state.VersionGroups) == nil
+	hasGroups, groupsErr := im.Region.Peers.Has(ctx, im.Region.UserShard(event.Administrator), feature.Groups)
 
 	t := Target{
 		Region:          im.RegionName,
@@ -77,7 +76,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		}
 	}
 
-	return t, cmp.Or(err, listErr, bootstrapErr)
+	return t, cmp.Or(err, listErr, groupsErr)
 }
 
 // Conversation says how far a conversation was imported. It is the zero value if no region has it.

@@ -5,17 +5,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"maps"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/accounts"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/feature"
 )
 
 // Importer takes the steps of imports at a node.
@@ -107,16 +104,5 @@ func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) 
 func (im *Importer) checkSupported(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, regionsTimeout)
 	defer cancel()
-	bootstrap, err := im.Region.Shards()[0].Bootstrap(ctx)
-	if err != nil {
-		return err
-	}
-	if bootstrap.GetInUse() < state.VersionImport {
-		return &state.Refusal{Code: state.Unsupported, Message: "the upgrade of " + im.RegionName + " is not finalized"}
-	}
-	failures := im.Region.Peers.VersionErrors(ctx, state.VersionImport)
-	for _, name := range slices.Sorted(maps.Keys(failures)) {
-		err = errors.Join(err, fmt.Errorf("an import needs all regions: %s: %w", name, failures[name]))
-	}
-	return err
+	return im.Region.Peers.Check(ctx, im.Region.Shards()[0], feature.Import)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -31,13 +32,13 @@ func (in *Invitations) withdrawPast(
 ) (rest []*logpb.Invitation, _ error) {
 	sh := in.shards.Of(conv)
 	generations := make(map[string]*logpb.Generation)
-	bootstrap := sync.OnceValues(func() (*logpb.Bootstrap, error) { return sh.Bootstrap(ctx) })
+	hasGenerations := sync.OnceValues(func() (bool, error) { return in.peers.Has(ctx, sh, feature.Generations) })
 	hasEnded := func(x *logpb.Invitation) (_ bool, err error) {
 		if !isOpen(x) || x.GetMovedTo() != "" {
 			return false, nil
 		}
 		if x.GetWarrant() == nil { // the invitation may be newer than the last sign-out
-			if b, err := bootstrap(); err != nil || b.GetInUse() < state.VersionGenerations {
+			if canEnd, err := hasGenerations(); err != nil || !canEnd {
 				return false, err
 			}
 		}

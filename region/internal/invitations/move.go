@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -89,10 +89,12 @@ func (in *Invitations) invitationTarget(ctx context.Context, user string) (strin
 		return "", err
 	}
 
-	if in.peers.Info(home).Version < state.VersionRemoval {
-		if err := in.peers.VersionErrors(ctx, state.VersionRemoval)[home]; errors.Is(err, peers.ErrEarlierVersion) {
+	if !feature.InvitationMoves.IsIn(in.peers.Info(home).Version) {
+		err := in.peers.FeatureErrors(ctx, feature.InvitationMoves)[home]
+		if errors.Is(err, feature.ErrNotFinalized) {
 			return "", nil
-		} else if err != nil {
+		}
+		if err != nil {
 			return "", fmt.Errorf("%w: region %s: %w", shard.ErrUnavailable, home, err)
 		}
 	}

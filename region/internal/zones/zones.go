@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -143,8 +144,7 @@ func (z *Zones) MayHold(region string, zone *logpb.Zone) bool {
 	}
 
 	info := z.peers.Info(region)
-	isUpgraded := info.Version == 0 || info.Version >= state.VersionZones
-	return isUpgraded && (!info.IsKnown || MayStore(region, info.Zones, zone))
+	return !info.Lacks(feature.PinnedRooms) && (!info.IsKnown || MayStore(region, info.Zones, zone))
 }
 
 // MayHoldRoom is MayHold for a conversation of this region.
