@@ -360,6 +360,7 @@ test('a resent message and edit are shown as copies if a failover has lost the f
   tab.client.restart(tab.c, new Map([[kept.origin, kept.seq], [edit.origin, edit.seq]]));
   tab.client.pages.load(tab.c);
   await tab.deliver({ t: 'page', re: (await tab.sent('history')).id, conv: id, events: [copy, kept, edit] });
+  assert.match(tab.c.log.events[0].repeated, /^This is a copy/, 'while a known copy is checked again');
   await tab.opened();
   assert.deepEqual(tab.shown(), ['deploy', 'cocoa']);
   for (const { repeated } of itemsOf(tab.c.log.events)) assert.match(repeated, /^This is a copy/);

@@ -2,6 +2,7 @@
 
 import { exactTime } from '../shared/format.mjs';
 import { asReceived } from '../state/encrypted.mjs';
+import { idOf } from '../state/log.mjs';
 import { shownFile } from './files.mjs';
 import { warningText } from './protocol.mjs';
 
@@ -21,7 +22,7 @@ const nameOf = ({ conv, from, key, kind }) => `${conv} ${from} ${key} ${kind}`;
 export class Reader {
   #client;
   #e2e;
-  /** @type {Map<string, {data: string, content: any}>} by nameOf */
+  /** @type {Map<string, {data: string, content: any, copy?: string}>} by nameOf; copy is the ID of a replay */
   #recent = new Map();
   /** @type {WeakMap<object, Promise<void>>} */
   #opening = new WeakMap();
@@ -50,7 +51,10 @@ export class Reader {
   open(event, isSummary) {
     const received = asReceived(event);
     const known = this.#recent.get(nameOf(event));
-    if (known && known.data === event.sealed.data) show(event, known.content);
+    if (known && known.data === event.sealed.data) {
+      show(event, known.content);
+      if (!isSummary && known.copy === idOf(event)) event.repeated = warningText('repeated');
+    }
     this.#watch(event, isSummary);
     this.#opening.set(event, this.#open(event, received, isSummary));
   }
@@ -59,10 +63,12 @@ export class Reader {
    * Records what a ciphertext contains.
    * @param {any} event with the ciphertext as its data
    * @param {any} content
+   * @param {boolean} isCopy whether the event is a replay
    */
-  remember(event, content) {
+  remember(event, content, isCopy = false) {
+    const copy = isCopy ? idOf(event) : this.#recent.get(nameOf(event))?.copy;
     this.#recent.delete(nameOf(event));
-    this.#recent.set(nameOf(event), { data: event.data, content });
+    this.#recent.set(nameOf(event), { data: event.data, content, copy });
     const [oldest] = this.#recent.keys();
     if (this.#recent.size > REMEMBERED) this.#recent.delete(oldest);
   }
@@ -145,9 +151,10 @@ export class Reader {
   #apply(event, received, result) {
     const opened = result.ok ? result : result.opened;
     if (opened) {
-      this.remember(received, opened);
+      const isCopy = !result.ok && result.code === 'replay';
+      this.remember(received, opened, isCopy);
       show(event, opened);
-      if (!result.ok && result.code === 'replay') event.repeated = warningText('repeated');
+      if (isCopy) event.repeated = warningText('repeated');
       if (!opened.edited) event.ref = opened.ref;
       if (event.signedTarget) this.#client.get(event.conv)?.log.redirect(event);
       if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
