@@ -43,7 +43,7 @@ func (p pager) pageOfLocalEvents(ctx context.Context, sh shard.Shard, c *state.V
 
 		if readable := cutAtTrimmed(page, q.Query); !readable.isOutOfReach() {
 			readable.IsCut = false
-			readable.Threads, err = threadsOf(ctx, sh, c.ID, q.Member, readable)
+			readable, err = addThreads(ctx, sh, c.ID, q.Member, readable)
 			return readable, err
 		}
 

@@ -64,7 +64,7 @@ func (p pager) pageOfEvents(ctx context.Context, sh shard.Shard, c *state.View, 
 		page = cutAtTrimmed(page, q.Query)
 	}
 	if err == nil && q.CountReplies {
-		page.Threads, err = threadsOf(ctx, sh, c.ID, q.Member, page)
+		page, err = addThreads(ctx, sh, c.ID, q.Member, page)
 	}
 	return page, err
 }

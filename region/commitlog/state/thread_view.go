@@ -15,9 +15,9 @@ import (
 // automatically.
 
 const (
-	// maxParticipants is how many participants a thread names, and maxSummarized is how many of its latest replies are
+	// MaxParticipants is how many participants a thread names, and maxSummarized is how many of its latest replies are
 	// searched for them.
-	maxParticipants, maxSummarized = 5, 30
+	MaxParticipants, maxSummarized = 5, 30
 	// maxPreview bounds the text of a preview, in bytes.
 	maxPreview = 200
 	// maxUnreadReplies is how many unread replies of a thread are counted.
@@ -458,7 +458,7 @@ func (r Reader) summarize(c *conversation, th thread, v *logpb.ThreadView) (err 
 		last = cmp.Or(last, e.ID())
 		v.Participants = union(v.GetParticipants(), []string{e.From})
 		seen++
-		return seen < maxSummarized && len(v.GetParticipants()) < maxParticipants
+		return seen < maxSummarized && len(v.GetParticipants()) < MaxParticipants
 	})
 
 	if err == nil {
