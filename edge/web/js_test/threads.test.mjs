@@ -219,7 +219,7 @@ test('an open thread keeps its count while it loads, and its state after a gap e
   const { thread, look } = openThread(t);
   look();
   assert.equal(unread(t), 2);
-  await t.socket.answer('history', { t: 'page', conv: CONV, events: [root()], threads: [{ conv: CONV, root: ROOT }] });
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [root()], threads: [followed()] });
   await t.socket.frame({ t: 'gap', conv: 'another', head: `${US}:2000` });
   await synced(t, { conv: CONV, root: ROOT });
   assert.equal(thread.mark.isCurrent, true);

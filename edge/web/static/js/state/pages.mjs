@@ -238,7 +238,7 @@ export class Pages {
     noteMoreReactions(page);
     this.client.profiles.noteAuthors(page);
     if (page.current) attachCounts(page, c.log.ahead);
-    threads.onPage(c, page.events, page.threads);
+    threads.onPage(c, page.events, page.threads, crossed);
     if (page.current) for (const event of crossed) threads.summarize(c, event);
     for (const event of page.events) if (event.from === me) this.client.outbox.settle(event.key, event);
     if (this.client.outbox.of(c.id).length > 0) this.client.sender.flush(); // an edit may have waited for one of them

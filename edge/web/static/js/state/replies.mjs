@@ -192,7 +192,7 @@ export class Thread {
 
     this.id = threads?.[0]?.root ?? this.id; // a link may name any event of the thread
     if (current && !before && !since && !more && !newer) this.#share(events);
-    client.threads.onPage(c, events, threads);
+    client.threads.onPage(c, events, threads, crossed);
   }
 
   /** Gives the conversation all events of a short thread, so that it opens without a request from now on. */

@@ -100,14 +100,15 @@ export function attachSummaries(events, threads) {
 
 /**
  * Notes in the messages of a room's current page which replies the server has counted, and whether any are left out.
- * @param {{events: ChatEvent[], threads?: {root: string, last_reply?: Preview}[]}} page
+ * @param {{events: ChatEvent[], threads?: {root: string, replies?: number, last_reply?: Preview}[]}} page
  * @param {boolean} isFarBack whether the log doesn't take new replies
  */
 export function attachCounts({ events, threads = [] }, isFarBack) {
   const messages = events.filter(({ kind }) => kind === 'message');
   for (const root of messages.filter(({ ref }) => !ref)) {
     const id = idOf(root);
-    const last = threads.find((thread) => thread.root === id)?.last_reply;
+    const { replies, last_reply: last } = threads.find((thread) => thread.root === id) ?? {};
+    if (replies) root.replies = replies; // an earlier server reads the message's count before the last reply
     root.counted = last && { id: last.id, ts: last.ts };
     root.lacksReplies = isFarBack || messages.filter((event) => rootOf(event) === id).length < (root.replies ?? 0);
   }
@@ -117,8 +118,14 @@ export function attachCounts({ events, threads = [] }, isFarBack) {
  * Replaces a summary with what the server says about the thread.
  * @param {ChatEvent} root
  * @param {{replies?: number, participants?: string[], last_reply?: Preview}} thread
+ * @param {ChatEvent[]} events those of its log
  */
-export function replaceSummary(root, { replies = 0, participants = [], last_reply: last }) {
+export function replaceSummary(root, { replies = 0, participants = [], last_reply: last }, events) {
+  const id = idOf(root);
+  const deleted = new Set(events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
+  const held = events.filter((event) => event.kind === 'message' && rootOf(event) === id && !deleted.has(idOf(event)));
+  root.lacksReplies ||= held.length < replies; // its page may have had a reply that was deleted before the count
+
   Object.assign(root, { replies, came: undefined, gone: undefined, isInDoubt: false });
   root.counted = last && { id: last.id, ts: last.ts };
   root.summary = { participants, last };

@@ -36,6 +36,10 @@ export class ThreadMark {
   counted = NOTHING;
   /** @type {Position} what `counted` covers */
   #upto = new Map();
+  /** @type {{id: string, ts: number} | undefined} the last reply when the server counted */
+  #last;
+  /** @type {Position} how far the server has last said that the thread is read */
+  stored = new Map();
   /** @type {Map<string, {origin: string, seq: number, ts: number, in_thread?: boolean, isMention: boolean}>} by ID */
   news = new Map();
 
@@ -68,9 +72,43 @@ export class ThreadMark {
    */
   count(counts, upto, last) {
     this.counted = counts;
+    this.#last = last;
     const [origin, seq] = last?.id.split('/') ?? [];
     this.#upto = last ? Cursor.max(upto, new Map([[origin, Number(seq)]])) : upto;
     for (const [id, { ts }] of this.news) if (!last || ts <= last.ts) this.news.delete(id);
+  }
+
+  /**
+   * Adds the replies that have crossed the server's count, where it lacks them for certain. It returns false if only
+   * the server can tell what the other events have changed.
+   * @param {ChatEvent[]} crossed the events of the thread
+   * @param {string} me
+   */
+  catchUp(crossed, me) {
+    let isCertain = true;
+    for (const event of crossed) {
+      const { kind, thread } = event;
+      if (kind === 'message' && this.#followsLast(event)) this.#note(event, me);
+      else if (kind === 'message') isCertain &&= !this.#isUnread(event, me) || !this.#isAmbiguous(event);
+      else if (kind === 'delete' || (kind === 'edit' && thread)) isCertain &&= this.unread.replies === 0;
+    }
+    return isCertain;
+  }
+
+  /** @param {ChatEvent} event */
+  #followsLast({ origin, seq, ts }) {
+    if (!this.#last) return true;
+    const [lastOrigin, lastSeq] = this.#last.id.split('/');
+    return origin === lastOrigin ? seq > Number(lastSeq) : ts > this.#last.ts;
+  }
+
+  /**
+   * Reports whether the server's count may or may not include a reply. One that sorts before the last reply was either
+   * counted ahead of its live event, or has come late from another region.
+   * @param {ChatEvent} event
+   */
+  #isAmbiguous({ origin, ts }) {
+    return this.#last !== undefined && ts <= this.#last.ts && !this.#last.id.startsWith(`${origin}/`);
   }
 
   /**
@@ -87,13 +125,32 @@ export class ThreadMark {
   }
 
   /**
-   * Counts a new reply. In a thread, only a mention by name counts as one.
+   * Counts a new reply. It returns false if the server may have counted it already.
    * @param {ChatEvent} event
    * @param {string} me
    */
   add(event, me) {
-    const { origin, seq, ts, from, mentions = [], in_thread: isInThread } = event;
-    if (from === me || this.has(event) || Cursor.has(this.#upto, event)) return;
+    if (!this.#isUnread(event, me) || Cursor.has(this.#upto, event)) return true;
+    this.#note(event, me);
+    return !this.#isAmbiguous(event);
+  }
+
+  /**
+   * @param {ChatEvent} event
+   * @param {string} me
+   */
+  #isUnread(event, me) {
+    return event.from !== me && !this.has(event);
+  }
+
+  /**
+   * Adds a reply to the news. In a thread, only a mention by name counts as one.
+   * @param {ChatEvent} event
+   * @param {string} me
+   */
+  #note(event, me) {
+    const { origin, seq, ts, mentions = [], in_thread: isInThread } = event;
+    if (!this.#isUnread(event, me)) return;
     this.news.set(idOf(event), { origin, seq, ts, in_thread: isInThread, isMention: mentions.includes(me) });
   }
 

@@ -163,7 +163,8 @@ export class Threads {
   async follow(c, root, follow) {
     const client = this.#client;
     try {
-      this.#take(c, await client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), follow }));
+      const request = client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), follow });
+      await c.log.during(request, (thread, crossed) => this.#take(c, thread, crossed));
     } catch (error) {
       client.on.notice(/** @type {Error} */ (error).message);
     }
@@ -229,10 +230,11 @@ export class Threads {
    * @param {Conversation} c
    * @param {ChatEvent[]} events
    * @param {ThreadFrame[]} [threads]
+   * @param {ChatEvent[]} [crossed] the events that have arrived since the request
    */
-  onPage(c, events, threads = []) {
+  onPage(c, events, threads = [], crossed = []) {
     attachSummaries(events, threads);
-    for (const thread of threads) this.#take(c, thread);
+    for (const thread of threads) this.#take(c, thread, crossed);
     this.settleDoubts(c); // the log may have let go of replies
   }
 
@@ -287,7 +289,7 @@ export class Threads {
       const request = client.request({ t: 'thread', conv: c.id, root: this.nameOf(c, root), upto });
       await log.during(request, (thread, crossed) => {
         if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
-        this.#take(c, thread);
+        this.#take(c, thread, crossed);
 
         const first = log.events.find((event) => event.isInDoubt && idOf(event) === root);
         if (!first) return;
@@ -295,7 +297,7 @@ export class Threads {
           client.after(() => this.sync(c, root), RETRY_AFTER);
           return;
         }
-        replaceSummary(first, thread);
+        replaceSummary(first, thread, log.events);
         for (const event of crossed) if (rootOf(event) === root || event.kind === 'delete') this.summarize(c, event);
       });
     } catch (error) {
@@ -345,20 +347,36 @@ export class Threads {
 
   /** Returns false if an outage has left out some threads. */
   async #takePages() {
-    const client = this.#client;
     let isWhole = true;
     let after;
     do {
-      const page = await client.request({ t: 'threads', unread: true, after, limit: PAGE });
-      for (const thread of page.threads ?? []) {
-        const c = client.get(thread.conv) ?? await client.directory.find(thread.conv);
-        if (c) this.#take(c, thread);
-        client.activity.onUnreadThread();
-      }
+      const page = await this.#takePage(after);
       isWhole &&= !page.incomplete;
       after = page.next;
     } while (after);
     return isWhole;
+  }
+
+  /**
+   * @param {string | undefined} after
+   * @returns {Promise<{next?: string, incomplete?: boolean}>}
+   */
+  async #takePage(after) {
+    const client = this.#client;
+    /** @type {(ChatEvent & {conv: string})[]} */
+    const crossed = [];
+    const unsubscribe = client.onFrame('event', (/** @type {typeof crossed[0]} */ event) => crossed.push(event));
+    try {
+      const page = await client.request({ t: 'threads', unread: true, after, limit: PAGE });
+      for (const thread of page.threads ?? []) {
+        const c = client.get(thread.conv) ?? await client.directory.find(thread.conv);
+        if (c) this.#take(c, thread, crossed.filter(({ conv }) => conv === c.id));
+        client.activity.onUnreadThread();
+      }
+      return page;
+    } finally {
+      unsubscribe();
+    }
   }
 
   #clearUnlisted() {
@@ -371,17 +389,21 @@ export class Threads {
   }
 
   /**
+   * Takes what the server says about a thread, and asks again if that may be out of date.
    * @param {Conversation} c
    * @param {ThreadFrame} thread
+   * @param {ChatEvent[]} crossed the events that have arrived since the request
    */
-  #take(c, thread) {
+  #take(c, thread, crossed) {
     const { root, following = false, read, unread = 0, mentions = 0, more = false, last_reply: last } = thread;
     const inThread = { replies: thread.unread_in_thread ?? 0, mentions: thread.mentions_in_thread ?? 0 };
     const mark = this.markOf(c, root);
     mark.reply = last?.id;
     const stored = Cursor.parse(read);
     const isBehind = mark.isUnsent && !Cursor.covers(stored, mark.read); // its counts are too high
-    Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, stored) });
+    const isOvertaken = mark.isCurrent && (following !== mark.following || !Cursor.covers(stored, mark.stored));
+    if (isOvertaken) this.sync(c, root);
+    Object.assign(mark, { following, isCurrent: true, stored, read: Cursor.max(mark.read, stored) });
     if (this.#recount(c, root) || isBehind) return;
 
     const isSplit = Boolean(thread.unread_in_thread || thread.unread_in_room);
@@ -390,6 +412,9 @@ export class Threads {
     const isRoomBehind = c.isUnread || this.#client.marks.waiting.has(c);
     mark.awaitsRoom = isSplit ? Boolean(thread.unread_in_room) : unread > 0 && isRoomBehind;
     mark.mayBeInRoom = mark.awaitsRoom && !(last && covers(c.read, last.id));
+
+    const own = crossed.filter((event) => rootOf(event) === root || (event.kind === 'delete' && !event.thread));
+    if (!mark.catchUp(own, this.#client.me)) this.sync(c, root);
   }
 
   /**
@@ -441,9 +466,9 @@ export class Threads {
       return;
     }
     if (!covers(c.log.cursor, root)) this.markOf(c, root).reply = idOf(event);
-    if (mark?.following) mark.add(event, this.#client.me);
+    const isInDoubt = mark?.following && !mark.add(event, this.#client.me);
     if (!this.isKnown(c, root)) this.sync(c, root);
-    else if (mark?.news.size === MAX_NEWS) this.#refresh(c, root);
+    else if (isInDoubt || mark?.news.size === MAX_NEWS) this.#refresh(c, root);
   }
 
   /**
@@ -468,7 +493,8 @@ export class Threads {
     const c = known ?? await this.#client.directory.find(conv);
     if (!c) return;
     const mark = this.markOf(c, root);
-    Object.assign(mark, { following, isCurrent: true, read: Cursor.max(mark.read, Cursor.parse(read)) });
+    const stored = Cursor.parse(read);
+    Object.assign(mark, { following, isCurrent: true, stored, read: Cursor.max(mark.read, stored) });
     this.#refresh(c, root);
   }
 }

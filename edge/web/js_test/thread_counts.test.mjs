@@ -1,0 +1,110 @@
+// The server's counts of a thread, when live events cross its responses.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { conversationItems } from '../static/js/state/timeline.mjs';
+import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+
+const ROOT = `${US}/3`;
+const reply = (origin, seq, ts, more) => event(origin, seq, ts, { ref: ROOT, in_thread: true, ...more });
+const deletion = (seq, ref) => event(US, seq, 100 + seq, { kind: 'delete', ref, thread: ROOT, text: undefined });
+const previewOf = ({ origin, seq, ts, from }) => ({ id: `${origin}/${seq}`, ts, from });
+const followed = (unread, last, more) => (
+  { conv: CONV, root: ROOT, following: true, unread, last_reply: last && previewOf(last), ...more });
+const unreadOf = (t) => t.client.threads.unreadOf(t.conv, ROOT);
+const repliesOf = (t) => conversationItems(t.client, t.conv)[0].replies;
+
+/** Signs in alice, whose request for the followed threads is then on its way. */
+const start = (head = `${US}:3`) => Tab.start({ conversations: [conversation({ head, read: head })] });
+const list = (t, ...threads) => t.socket.answer('threads', { t: 'threads', threads });
+
+/** Answers the requests for the thread, if the tab makes any, and returns their number. */
+async function serve(t, thread) {
+  await t.time.pass(500);
+  const requests = t.socket.take('thread');
+  for (const { id } of requests) await t.socket.frame({ t: 'thread', re: id, ...thread });
+  return requests.length;
+}
+
+/** Opens the conversation, whose page is then on its way. */
+async function open(head) {
+  const t = await start(head);
+  await list(t);
+  t.client.select(CONV);
+  await settle();
+  return t;
+}
+
+const page = (t, events, thread) => (
+  t.socket.answer('history', { t: 'page', conv: CONV, current: true, events, threads: [{ root: ROOT, ...thread }] }));
+
+test('a reply counts if an earlier server has it in the summary of a page, but not in the first message', async () => {
+  const t = await open(`${US}:4`);
+  const last = reply(US, 5, 50);
+  await t.socket.frame(last);
+  await page(t, [event(US, 3, 30, { replies: 1 })], { replies: 2, last_reply: previewOf(last) });
+  assert.equal(repliesOf(t), 2);
+});
+
+test('a reply that is deleted while its page is read doesn’t stand in for one that the page leaves out', async () => {
+  const t = await open(`${US}:5`);
+  const thread = { replies: 1, last_reply: previewOf(reply(US, 4, 40)) };
+  await page(t, [event(US, 3, 30, { replies: 1 }), reply(US, 5, 50, { in_thread: false })], thread);
+  await t.socket.frame(deletion(6, `${US}/5`));
+  await serve(t, thread);
+  assert.equal(repliesOf(t), 1);
+});
+
+test('unread replies from two regions count once if their count overtakes them', async () => {
+  const t = await start();
+  const [first, last] = [reply(EU, 1, 40), reply(US, 4, 50)];
+  await list(t, followed(2, last));
+  await t.socket.frame(first);
+  await t.socket.frame(last);
+  await serve(t, followed(2, last));
+  assert.equal(unreadOf(t), 2);
+});
+
+test('a late reply is unread, whether it crosses a count or follows it', async () => {
+  for (const crosses of [true, false]) {
+    const t = await start(`${US}:4`);
+    const [late, last] = [reply(EU, 1, 35), reply(US, 4, 40)];
+    await t.socket.frame({ t: 'thread_mark', conv: CONV, root: ROOT, following: true });
+    await serve(t, followed(1, last));
+    if (crosses) await t.socket.frame(late);
+    await list(t, followed(1, last));
+    if (!crosses) await t.socket.frame(late);
+    await serve(t, followed(2, last));
+    assert.equal(unreadOf(t), 2);
+  }
+});
+
+test('a count that is older than another one doesn’t lose the replies between them', async () => {
+  const t = await start(`${US}:4`);
+  const [first, last] = [reply(US, 4, 40), reply(US, 5, 50)];
+  await t.socket.frame(last);
+  await serve(t, followed(2, last));
+  await list(t, followed(1, first));
+  assert.equal(unreadOf(t), 2);
+  assert.equal(await serve(t, followed(2, last)), 0, 'a later reply raises no doubt');
+});
+
+test('a reply that is deleted while it is counted isn’t unread', async () => {
+  const t = await start(`${US}:4`);
+  await t.socket.frame(deletion(5, `${US}/4`));
+  await list(t, followed(1, reply(US, 4, 40)));
+  await serve(t, followed(0));
+  assert.equal(unreadOf(t), 0);
+});
+
+test('what another device does to a thread outlasts an older count', async () => {
+  for (const change of [{ following: false }, { following: true, read: `${US}:4` }]) {
+    const t = await start(`${US}:4`);
+    const last = reply(US, 4, 40);
+    await t.socket.frame({ t: 'thread_mark', conv: CONV, root: ROOT, ...change });
+    await serve(t, followed(0, last, change));
+    await list(t, followed(1, last));
+    await serve(t, followed(0, last, change));
+    assert.equal(unreadOf(t), 0);
+  }
+});
