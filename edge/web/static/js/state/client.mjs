@@ -493,8 +493,10 @@ export class Client {
       c.error = '';
       this.pages.show(c);
     }
+    const open = this.get(this.open);
+    if (open?.member && !open.direct && open.isListedStale) this.directory.refresh(open); // it was opened offline
     const near = this.list().filter((c) => c.direct).slice(0, NEARBY);
-    this.watchMembers([...this.get(this.open)?.listed ?? [], ...near.flatMap((c) => c.listed)]);
+    this.watchMembers([...open?.listed ?? [], ...near.flatMap((c) => c.listed)]);
     this.#notifyListeners(welcome);
     retryFailedLoads();
     this.sender.flush();

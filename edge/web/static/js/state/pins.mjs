@@ -48,6 +48,10 @@ export class Pins {
     const turn = c.pinsAsked = (c.pinsAsked ?? 0) + 1;
     const found = new Map();
     const skipped = new Set();
+    const changed = new Set(); // by the edits and deletions that cross the responses
+    const unsubscribe = client.onFrame('event', ({ conv, kind, ref }) => {
+      if (conv === c.id && (kind === 'edit' || kind === 'delete')) changed.add(ref);
+    });
     try {
       for (let after, more = true; more;) {
         const page = await client.request({ t: 'pins', conv: c.id, after, skip_unavailable: skipsUnavailable });
@@ -60,6 +64,7 @@ export class Pins {
       c.pins = [...found.values()];
       c.skippedPins = [...skipped].filter((id) => !found.has(id));
       client.retries.settle(c.pinsRetry, c.skippedPins.length > 0);
+      if ([...changed].some((id) => this.has(c, id))) this.load(c);
     } catch (error) {
       if (turn !== c.pinsAsked) return;
       if (skipsUnavailable) c.skippedPins = null;
@@ -67,6 +72,8 @@ export class Pins {
         this.isSupported = false;
         client.retries.settle(c.pinsRetry);
       } else if (error.code !== 'lost') client.retries.postpone(c.pinsRetry, error);
+    } finally {
+      unsubscribe();
     }
     client.on.changed();
   }

@@ -220,10 +220,13 @@ export class Profiles {
     const users = [...this.waiting].slice(0, ASKED);
     for (const user of users) this.waiting.delete(user);
     if (this.waiting.size > 0) this.client.after(() => this.#ask(), TOGETHER);
+    const crossed = new Map(); // by user: the changes that the response may lack
+    const unsubscribe = this.client.onFrame('profile', (profile) => crossed.set(profile.user, profile));
     try {
-      const answer = await requestPatiently(this.client, { t: 'users', users });
+      const answer = await requestPatiently(this.client, { t: 'users', users }).finally(unsubscribe);
       const inDoubt = answer.users.filter((profile) => this.#mayHaveLeft(profile));
       for (const profile of answer.users) this.#take(profile);
+      for (const [user, profile] of crossed) this.#take({ ...this.#marksOf(user), ...profile });
       this.#refreshAuthors(inDoubt);
       if (users.includes(this.client.me)) {
         this.canSetStatus = Boolean(answer.can_set_status);

@@ -156,8 +156,14 @@ export class ThreadMark {
 
   /** Returns what the archive keeps. */
   record() {
-    const { following, isUnsent, unread } = this;
-    return { following, isUnsent, unread, read: Cursor.format(this.read) };
+    const { following, isUnsent, unread, counted } = this;
+    const known = counted.replies > 0 ? counted.inThread : NOTHING;
+    const news = [...this.news.values()].filter((event) => event.in_thread && !this.has(event));
+    const inThread = known && {
+      replies: known.replies + news.length,
+      mentions: known.mentions + news.filter(({ isMention }) => isMention).length,
+    };
+    return { following, isUnsent, unread: { ...unread, inThread }, read: Cursor.format(this.read) };
   }
 
   /**

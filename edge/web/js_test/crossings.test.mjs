@@ -1,0 +1,55 @@
+// What the page shows after a response that is older than a live frame, or after a request that had no connection.
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Conversation } from '../static/js/state/conversation.mjs';
+import { CONV, conversation, event, settle, Tab, US } from './fake.mjs';
+
+const room = (more) => conversation({ kind: 'room', name: 'tea', members: undefined, read: `${US}:3`, ...more });
+
+for (const [kind, texts] of Object.entries({ edit: ['new'], delete: [] })) {
+  test(`a pinned message follows the ${kind} that crosses the list of pins`, async () => {
+    const t = await Tab.start({ conversations: [room()] });
+    t.client.select(CONV);
+    await settle();
+    await t.socket.frame(event(US, 4, 40, { kind, ref: `${US}/3`, text: texts[0] }));
+    await t.socket.answer('pins', { t: 'page', conv: CONV, events: [event(US, 3, 30, { text: 'old' })] });
+    await t.socket.answer('pins', { t: 'page', conv: CONV, events: texts.map((text) => event(US, 3, 30, { text })) });
+    assert.deepEqual(t.conv.pins.map(({ text }) => text), texts);
+  });
+}
+
+test('a change of a profile outlasts the response that it has crossed', async () => {
+  const t = await Tab.start();
+  t.client.profiles.of('bob');
+  await t.time.pass(30);
+  await t.socket.frame({ t: 'profile', user: 'bob', name: 'Robert' });
+  await t.socket.answer('users', { t: 'profiles', users: [{ user: 'bob', name: 'Bob', bot: true }] });
+  assert.deepEqual(t.client.profiles.of('bob'), { name: 'Robert', picture: '', bot: true });
+});
+
+test('a room that was opened offline gets its members with the next connection, and not with later ones', async () => {
+  const t = await Tab.start({ conversations: [room()] });
+  await t.socket.drop();
+  t.client.select(CONV);
+  await t.time.pass(t.client.connection.retryAt - t.time.t);
+  await t.online({ conversations: [room()] });
+  await t.socket.answer('info', room());
+  await t.socket.answer('members', { t: 'members', conv: CONV, members: [{ user: 'bob', home: 'eu-west' }] });
+  assert.deepEqual(t.conv.people.map(({ user }) => user), ['bob']);
+
+  await t.again({ conversations: [room()] });
+  assert.deepEqual(t.socket.take('info'), []);
+});
+
+test('the stored badge of a room adds the mentions in its threads to its own', async () => {
+  const t = await Tab.start({ conversations: [room({ read: '', unread: { messages: 1, mentions: 1 } })] });
+  await t.socket.frame({ t: 'thread_mark', conv: CONV, root: `${US}/3`, following: true });
+  await t.socket.frame(event(US, 4, 40, { ref: `${US}/3`, in_thread: true, mentions: ['alice'] }));
+  assert.equal(t.client.countsOf(t.conv).mentions, 2);
+
+  const record = structuredClone(t.conv.record(100));
+  const restored = new Conversation(record);
+  restored.restore(record);
+  assert.equal(t.client.countsOf(restored).mentions, 2);
+});
