@@ -53,3 +53,18 @@ test('the stored badge of a room adds the mentions in its threads to its own', a
   restored.restore(record);
   assert.equal(t.client.countsOf(restored).mentions, 2);
 });
+
+test('the preview keeps an edit that has crossed a description or a page', async () => {
+  const last = event(US, 3, 30, { text: 'first' });
+  const edit = (seq, text) => event(US, seq, 10 * seq, { kind: 'edit', ref: `${US}/3`, text });
+  const described = room({ head: `${US}:4`, last: { ...last, text: 'second' } });
+  const t = await Tab.start({ conversations: [described] });
+  t.client.select(CONV);
+  await settle();
+  await t.socket.frame(edit(5, 'third'));
+
+  await t.socket.answer('info', described);
+  assert.equal(t.conv.last.text, 'third');
+  await t.socket.answer('history', { t: 'page', conv: CONV, current: true, events: [last, edit(4, 'second')] });
+  assert.equal(t.conv.last.text, 'third');
+});

@@ -108,3 +108,19 @@ test('what another device does to a thread outlasts an older count', async () =>
     assert.equal(unreadOf(t), 0);
   }
 });
+
+test('a thread is listed again if a busy server doesn’t describe its conversation', async () => {
+  const last = reply(US, 4, 40);
+  const busy = { t: 'error', code: 'unavailable', message: 'busy' };
+  for (const isListed of [true, false]) {
+    const t = await Tab.start({ conversations: [], more: true });
+    await list(t, ...isListed ? [followed(1, last)] : []);
+    if (!isListed) await t.socket.frame({ t: 'thread_mark', conv: CONV, root: ROOT, following: true });
+    await t.socket.answer('info', busy);
+
+    await t.time.pass(10_000);
+    await list(t, followed(1, last));
+    await t.socket.answer('info', conversation({ head: `${US}:4` }));
+    assert.equal(unreadOf(t), 1);
+  }
+});

@@ -26,6 +26,8 @@ export class Conversation {
   #verified = null;
   /** @type {any[]} */
   #people = [];
+  /** @type {any} the latest edit of `last` that this page has seen, without its content */
+  #lastEdit = null;
 
   constructor(frame) {
     this.id = frame.id;
@@ -143,7 +145,13 @@ export class Conversation {
   #takeLast(last) {
     const known = this.last;
     if (!known || !Cursor.has(this.head, known)) this.updateLast(last);
-    else if (idOf(last) !== idOf(known) || !known.isDeleted) this.last = last; // a deletion can overtake a response
+    else if (idOf(last) !== idOf(known) || !this.#isChangedSinceHead(known)) this.last = last;
+  }
+
+  /** Reports whether a deletion or an edit of the listed event has overtaken the server's response. */
+  #isChangedSinceHead(known) {
+    const edit = this.#lastEdit;
+    return known.isDeleted || (edit?.ref === idOf(known) && !Cursor.has(this.head, edit));
   }
 
   /** Forgets the content of expired events. The history ends at them, unless a wrong clock may have dated them. */
@@ -191,6 +199,10 @@ export class Conversation {
     const { last } = this;
     if (event.kind === 'edit' && !(mayReferTo(event, last) && mayReplace(event, last ?? {}))) return;
     if (event.kind === 'edit' && this.isEncrypted && (event.unreadable || !last?.sealed || isOutdated(event, last))) return;
+    if (event.kind === 'edit' && last && event.ref === idOf(last) && !this.isEncrypted) {
+      if (this.#lastEdit?.ref === event.ref && compare(event, this.#lastEdit) < 0) return; // a page is older
+      this.#lastEdit = { ...event, ...NO_CONTENT };
+    }
     if (last && event.ref === idOf(last) && event.kind === 'edit') this.last = { ...last, text: event.text, ...(event.sealed && { sealed: event.sealed, signedAt: event.signedAt, warning: event.warning }) };
     else if (last && event.ref === idOf(last) && event.kind === 'delete') this.last = { ...last, ...NO_CONTENT, text: '', isDeleted: true };
     else if (last && event.in_thread) return; // such a reply is listed only for want of another event

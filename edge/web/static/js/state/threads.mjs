@@ -358,6 +358,7 @@ export class Threads {
   }
 
   /**
+   * Takes a page of the list. It is also incomplete if a conversation can't be looked up.
    * @param {string | undefined} after
    * @returns {Promise<{next?: string, incomplete?: boolean}>}
    */
@@ -371,6 +372,7 @@ export class Threads {
       for (const thread of page.threads ?? []) {
         const c = client.get(thread.conv) ?? await client.directory.find(thread.conv);
         if (c) this.#take(c, thread, crossed.filter(({ conv }) => conv === c.id));
+        else page.incomplete = true;
         client.activity.onUnreadThread();
       }
       return page;
@@ -454,7 +456,7 @@ export class Threads {
     const root = rootOf(event);
     if (!root || event.kind === 'reaction') return;
     if (event.in_thread && !this.isSupported) this.#list(); // the region's upgrade was finalized
-    const c = known ?? await this.#client.directory.find(event.conv);
+    const c = known ?? await this.#find(event.conv);
     if (!c) return;
     const mark = c.threads.get(root);
     if (event.kind === 'delete' && !event.thread) this.#onDeletionInAnyThread(c, root);
@@ -469,6 +471,17 @@ export class Threads {
     const isInDoubt = mark?.following && !mark.add(event, this.#client.me);
     if (!this.isKnown(c, root)) this.sync(c, root);
     else if (isInDoubt || mark?.news.size === MAX_NEWS) this.#refresh(c, root);
+  }
+
+  /**
+   * Looks up a conversation that isn't listed. If that fails, the next list makes up for what was missed.
+   * @param {string} conv
+   * @returns {Promise<Conversation | null>}
+   */
+  async #find(conv) {
+    const c = await this.#client.directory.find(conv);
+    if (!c) this.#listAfter(RETRY_AFTER);
+    return c;
   }
 
   /**
@@ -490,7 +503,7 @@ export class Threads {
    * @param {Conversation | null} known
    */
   async #onMark({ conv, root, following = false, read }, known) {
-    const c = known ?? await this.#client.directory.find(conv);
+    const c = known ?? await this.#find(conv);
     if (!c) return;
     const mark = this.markOf(c, root);
     const stored = Cursor.parse(read);
