@@ -68,3 +68,13 @@ test('the preview keeps an edit that has crossed a description or a page', async
   await t.socket.answer('history', { t: 'page', conv: CONV, current: true, events: [last, edit(4, 'second')] });
   assert.equal(t.conv.last.text, 'third');
 });
+
+test('an unread count outlasts an older one from a slow list', async () => {
+  const t = await Tab.start({ conversations: [room({ id: 'another' })], more: true });
+  t.client.directory.listMore();
+  await t.socket.frame(event(US, 5, 50));
+  await t.socket.answer('info', room({ head: `${US}:5`, unread: { messages: 2 } }));
+  const older = room({ head: `${US}:4`, unread: { messages: 1 } });
+  await t.socket.answer('list', { t: 'conversations', conversations: [older] });
+  assert.equal(t.conv.counter.total.messages, 2);
+});

@@ -14,6 +14,10 @@ const NEVER = { ts: -1, n: 0 }; // a stamp before all others
 
 export class Directory {
   #recounting = new Set();
+  /** How many descriptions of conversations it has taken. */
+  #taken = 0;
+  /** @type {WeakMap<Conversation, number>} the number of each one's latest description */
+  #described = new WeakMap();
 
   constructor(client) {
     this.client = client;
@@ -79,7 +83,8 @@ export class Directory {
     const { client } = this;
     try {
       const request = client.connection.request({ t: 'list', after: this.last, limit: LISTED, partial: true });
-      await client.effects.during(request, ({ conversations, more }) => this.list(conversations, more));
+      const asked = this.#taken;
+      await client.effects.during(request, ({ conversations, more }) => this.list(conversations, more, asked));
       client.on.changed();
     } catch (error) {
       if (error.retry_ms === undefined) throw error;
@@ -140,7 +145,8 @@ export class Directory {
   /** @param {string} conv */
   #info(conv) {
     const { effects, connection } = this.client;
-    return effects.during(connection.request({ t: 'info', conv }), (frame) => this.take(frame));
+    const asked = this.#taken;
+    return effects.during(connection.request({ t: 'info', conv }), (frame) => this.take(frame, asked));
   }
 
   /** @param {Conversation} c */
@@ -174,25 +180,29 @@ export class Directory {
   }
 
   // list takes a page of conversations.
-  list(frames, more) {
-    for (const frame of frames) this.take(frame);
+  list(frames, more, asked) {
+    for (const frame of frames) this.take(frame, asked);
     this.last = frames.at(-1)?.id ?? this.last;
     this.lastEvent = frames.at(-1)?.last;
     this.more = more && frames.length > 0;
     queueMicrotask(() => this.#recountNext()); // the open conversation's requests go first
   }
 
-  // take notes what a `conversation` says.
-  take(frame) {
+  // take notes what a `conversation` says, unless a newer one has overtaken it. asked is #taken at its request.
+  take(frame, asked = Infinity) {
     const { client } = this;
     let c = client.get(frame.id);
     const read = Cursor.parse(frame.read);
+    if (c && this.#described.get(c) > asked && !Cursor.covers(Cursor.parse(frame.head), c.head)) return c;
+
     if (!c) {
       c = new Conversation(frame);
+      this.#described.set(c, ++this.#taken);
       client.hails.restore(c);
       client.conversations.set(c.id, c);
       return c;
     }
+    this.#described.set(c, ++this.#taken);
     c.update(frame);
     c.restored = false;
     client.threads.settleDoubts(c);
@@ -225,7 +235,8 @@ export class Directory {
     if (met) return;
     for (;;) {
       try {
-        const c = this.take(await client.connection.request({ t: 'info', conv }));
+        const asked = this.#taken;
+        const c = this.take(await client.connection.request({ t: 'info', conv }), asked);
         c.log.cursor = Cursor.max(c.log.cursor, strangers.get(conv));
         break;
       } catch (error) {
