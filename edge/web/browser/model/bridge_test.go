@@ -1,10 +1,12 @@
 package model
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"io"
 	"math"
+	"net/http"
 	"strings"
 	"sync"
 	"testing"
@@ -43,7 +45,7 @@ type frame struct {
 	Data   string `json:"data"`
 }
 
-// bridge lets a script use a World's WebSockets, admin API and clock.
+// bridge lets a script use a World's WebSockets, HTTP routes, admin API and clock.
 type bridge struct {
 	t       *testing.T
 	world   *worldtest.World
@@ -64,7 +66,7 @@ func (b *bridge) serve(requests *json.Decoder, replies *json.Encoder) {
 	for {
 		var q request
 		err := requests.Decode(&q)
-		if errors.Is(err, io.EOF) {
+		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
 			return
 		}
 		require.NoError(b.t, err)
@@ -75,7 +77,9 @@ func (b *bridge) serve(requests *json.Decoder, replies *json.Encoder) {
 		}
 		a.Frames = b.awaitFrames(time.Duration(q.WaitMS) * time.Millisecond)
 		a.NowMS = time.Now().UnixMilli()
-		require.NoError(b.t, replies.Encode(a))
+		if replies.Encode(a) != nil {
+			return // the script's exit status says why
+		}
 	}
 }
 
@@ -84,7 +88,11 @@ func (b *bridge) run(c command) (result any) {
 	var err error
 	switch c.Name {
 	case "open":
-		b.open(c.Socket, c.Args[0])
+		b.open(c.Socket, c.Args[0], func([]byte) bool { return true })
+	case "open-plain":
+		b.open(c.Socket, c.Args[0], isForPlainSession)
+	case "http":
+		result = b.exchange(c.Args[0], c.Args[1], c.Args[2], c.Args[3], c.Args[4])
 	case "send":
 		_ = b.sockets[c.Socket].WriteMessage(websocket.TextMessage, []byte(c.Args[0])) // the reader reports a loss
 	case "close":
@@ -130,7 +138,30 @@ func (b *bridge) stopFor(d time.Duration) {
 	b.world.WaitLinked()
 }
 
-func (b *bridge) open(socket int, region string) {
+// isForPlainSession selects the frames that a session without the client's code uses. Passing it every event would take
+// much of a seed's time.
+func isForPlainSession(data []byte) bool {
+	return bytes.Contains(data, []byte(`"re":`)) || bytes.Contains(data, []byte(`"t":"typing"`))
+}
+
+// exchange makes an HTTP request, whose headers are in JSON.
+func (b *bridge) exchange(region, method, path, headers, body string) map[string]any {
+	q, err := http.NewRequestWithContext(b.t.Context(), method, b.world.Region(region).URL()+path, strings.NewReader(body))
+	require.NoError(b.t, err)
+	var fields map[string]string
+	require.NoError(b.t, json.Unmarshal([]byte(headers), &fields))
+	for name, value := range fields {
+		q.Header.Set(name, value)
+	}
+
+	response, err := b.world.HTTP.Do(q)
+	require.NoError(b.t, err)
+	text, err := io.ReadAll(response.Body)
+	require.NoError(b.t, errors.Join(err, response.Body.Close()))
+	return map[string]any{"status": response.StatusCode, "headers": response.Header, "text": string(text)}
+}
+
+func (b *bridge) open(socket int, region string, isWanted func([]byte) bool) {
 	dialer := websocket.Dialer{NetDialContext: b.world.Dial, Subprotocols: []string{"parley.v1.json"}}
 	url := "ws" + strings.TrimPrefix(b.world.Region(region).URL(), "http") + "/v1/ws"
 	conn, response, err := dialer.DialContext(b.t.Context(), url, nil)
@@ -145,7 +176,9 @@ func (b *bridge) open(socket int, region string) {
 				b.add(frame{Socket: socket})
 				return
 			}
-			b.add(frame{socket, string(data)})
+			if isWanted(data) {
+				b.add(frame{socket, string(data)})
+			}
 		}
 	}()
 }

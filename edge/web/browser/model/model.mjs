@@ -2,30 +2,44 @@
 // the middle of requests.
 
 import { Scenario } from './scenario.mjs';
-import { passDay, STEPS } from './steps.mjs';
+import { COMMANDS } from './commands.mjs';
+import { SCENES } from './scenes.mjs';
+import { FAULTS, passDay } from './steps_faults.mjs';
+import { OTHERS } from './steps_others.mjs';
+import { USER } from './steps_user.mjs';
 
-const STEPS_PER_DAY = 60;
+const DAYS = 3;
 const PAUSES = [0, 0, 5, 30, 100, 700]; // ms
+const CHECK_CHANCE = 0.1;
+const STEPS = { ...OTHERS, ...USER, ...FAULTS, ...COMMANDS, ...SCENES };
 
 const seed = Number(process.argv[2]);
 const s = new Scenario(seed);
-const weighted = Object.entries(STEPS).flatMap(([name, [weight]]) => Array(Math.round(10 * weight)).fill(name));
+
+/** Returns the names of all steps in random order. Unlike independent draws, this leaves out no rare kind of step. */
+function shuffleSteps() {
+  const names = Object.entries(STEPS)
+    .flatMap(([name, [weight]]) => Array(Math.floor(DAYS * weight + s.random())).fill(name));
+  return names.map((name) => [s.random(), name]).sort(([a], [b]) => a - b).map(([, name]) => name);
+}
 
 async function run(name, step = STEPS[name][1]) {
-  process.stderr.write(`${name} `);
-  process.stderr.write(`${await step(s) ?? ''}\n`);
+  await s.run(name, step);
   await s.world.pass(s.pick(PAUSES));
 }
 
-if (process.env.FRAMES) s.browser.network.trace = (line) => process.stderr.write(`\n${line}\n`);
+if (process.env.FRAMES) s.network.trace = (line) => process.stderr.write(`\n${line}\n`);
 await s.start();
 const hasExpiry = seed % 3 === 0;
 if (hasExpiry) await s.world.run('keep-two-days');
 await run('manyMessages');
 
-for (let day = 0; day < 3; day++) {
-  if (hasExpiry && day > 0) await run('passDay', passDay);
-  for (let i = 0; i < STEPS_PER_DAY; i++) await run(s.pick(weighted));
+const steps = shuffleSteps();
+const perDay = Math.ceil(steps.length / DAYS);
+for (const [i, name] of steps.entries()) {
+  if (hasExpiry && i > 0 && i % perDay === 0) await run('passDay', passDay);
+  await run(name);
+  if (s.chance(CHECK_CHANCE)) await run('check', () => s.check());
 }
-await run('check');
+await run('check', () => s.check());
 process.exit(0);

@@ -1,25 +1,20 @@
 // A tab without a DOM. It calls the state code as the views do, for a screen with a fixed number of rows.
 
+import { Archive } from '../../static/js/state/archive.mjs';
 import { Client } from '../../static/js/state/client.mjs';
 import { compare, idOf } from '../../static/js/state/log.mjs';
+import { Lookup } from '../../static/js/state/lookup.mjs';
 import { Thread } from '../../static/js/state/replies.mjs';
 import { Store } from '../../static/js/state/store.mjs';
 import { rootOf } from '../../static/js/state/summaries.mjs';
 import { conversationItems, threadItems } from '../../static/js/state/timeline.mjs';
+import { screenOf } from './screen.mjs';
 
 const ROWS = 12;
 const NEAR = 20; // rows from an end of the log at which the next page is fetched
 const HELD = 300; // far fewer than in the view, so that small rooms are let go of too
 const NEARBY = 200;
-
-/** What outlasts a reload. */
-export class Browser {
-  network = { delay: 20, isUp: true };
-  store = new Store();
-  /** The records of the archive, by conversation. */
-  archive = new Map();
-  keys = 0;
-}
+export const ACTIVITY_ITEMS = 120; // that the user scrolls through
 
 export class Tab {
   items = [];
@@ -28,50 +23,90 @@ export class Tab {
   top = null;
   /** The outcome of each jump: {conv, id, outcome}. */
   jumps = [];
+  /** The toasts since the last check. */
+  notices = [];
+  /** The conversation and ID of each message that has alerted. */
+  alerts = [];
+  /** Where the user has moved down past messages: {conv, from, to}. Without `to`, they have gone to the end. */
+  passed = [];
+  /** A hidden tab is drawn, but nobody reads it. */
+  isHidden = false;
   #jumping = 0;
   #isDue = false;
   #isClosed = false;
+  /** What `screenOf` returned when the tab was last drawn. */
+  #drawn = null;
+  /** Whether any of the client's code may have run since `verifyDrawn`. */
+  #hasRun = false;
 
   /** Opens the page, whose archive loads before or after it connects. */
-  constructor(world, browser, { user, region, token, random }) {
+  constructor(world, browser, { user, token, random }) {
     const { setTimeout: after, ...clock } = world.time.env();
+    const { network } = browser;
+    const store = new Store(browser.newStorage());
+    const run = (f) => {
+      this.#hasRun = true;
+      if (!this.#isClosed) f();
+    };
+
     this.browser = browser;
     this.client = new Client({
       url: 'https://parley.test',
       token,
       user,
-      store: browser.store,
-      on: { changed: () => this.#changed(), notice: () => {}, signedOut: (why) => { throw new Error(why); } },
+      store,
+      on: {
+        changed: () => this.#changed(),
+        notice: (text) => this.notices.push(text),
+        message: (c, event) => this.alerts.push(`${c.id} ${idOf(event)}`),
+        signedOut: (why) => { throw new Error(why); },
+      },
       env: {
         ...clock,
-        setTimeout: (f, ms) => after(() => this.#isClosed || f(), ms),
+        setTimeout: (f, ms) => after(() => run(f), ms),
         random,
         uuid: () => `key-${++browser.keys}`,
-        WebSocket: world.socketClass(region, browser.network),
-        fetch: () => Promise.reject(new Error('only WebSockets get through')),
+        WebSocket: network.socketClass(),
+        fetch: () => Promise.reject(new Error('only WebSockets and files get through')),
+        put: (request) => new Promise((resolve, reject) => {
+          network.put(request).then((response) => run(() => resolve(response)), (error) => run(() => reject(error)));
+        }),
+        withoutLocation: async (file) => file,
       },
     });
+    this.#start(user, 50 * random());
+  }
 
-    this.client.onFrame('welcome', () => this.client.thread?.resume());
-    this.client.start();
-    this.restored = new Promise((resolve) => {
-      after(() => resolve(this.client.restore(structuredClone([...browser.archive.values()]))), 50 * random());
+  /** Does what the shell does for a new client. */
+  #start(user, archiveDelay) {
+    const { client, browser } = this;
+    this.archive = new Archive(user);
+    this.directory = new Lookup(client, (query, after) => client.rooms.list(query, 2, after));
+
+    globalThis.window = { addEventListener: (_, listener) => browser.listeners.set(client.store.storage, listener) };
+    client.store.onChanged((name) => client.onStored(name));
+    delete globalThis.window;
+
+    client.onFrame('welcome', () => {
+      client.thread?.resume();
+      client.notify.load();
+    });
+    client.start();
+    this.restored = new Promise((resolve) => { browser.after(resolve, archiveDelay); }).then(async () => {
+      client.restore(await this.archive.load());
+      this.#changed();
     });
   }
 
   close() {
     this.#isClosed = true;
+    this.browser.listeners.delete(this.client.store.storage);
+    this.client.drafts.save();
     this.client.stop();
   }
 
-  /** Writes the records that have changed, as Archive does. */
   save() {
-    const { archive } = this.browser;
-    const kept = this.client.list().filter((c) => c.member);
-    for (const id of archive.keys()) if (!kept.some((c) => c.id === id)) archive.delete(id);
-    for (const record of kept.map((c) => c.record(100))) {
-      if (archive.get(record.id)?.mark !== record.mark) archive.set(record.id, structuredClone(record));
-    }
+    return this.archive.save(this.client.list());
   }
 
   get c() {
@@ -90,6 +125,17 @@ export class Tab {
     return this.items.slice(this.at, this.at + ROWS);
   }
 
+  /** Returns a function that reports whether an event was seen or passed, by this page or an earlier one. */
+  seenIn(c) {
+    const stored = this.client.store.get(`seen.${this.client.me}/${c.id}`) ?? [];
+    return (event) => c.reading.has(event)
+      || stored.some(([origin, first, last]) => origin === event.origin && first <= event.seq && event.seq <= last);
+  }
+
+  get visibleReplies() {
+    return this.replies.slice(-ROWS);
+  }
+
   /** Opens a conversation at a message, or else at its first unread one. */
   open(conv, message) {
     if (!this.client.get(conv)) return;
@@ -97,8 +143,8 @@ export class Tab {
     this.client.thread = null;
     this.client.select(conv, false, false, Boolean(message));
     this.top = this.c.newAfter && !message ? 'new' : null;
-    this.draw();
     if (message) this.jumpTo(message);
+    this.draw();
   }
 
   openThread(root, linked) {
@@ -107,11 +153,19 @@ export class Tab {
   }
 
   scroll(rows) {
+    const from = this.onScreen[0]?.event;
     const at = Math.max(0, this.at + rows);
     const isAtEnd = at + ROWS >= this.items.length && !this.c.log.ahead;
     const sent = this.items.filter(({ event }) => !event.unsent);
     this.top = isAtEnd ? null : (sent[at] ?? sent.at(-1))?.event ?? null;
+    if (rows > 0) this.passed.push({ conv: this.c.id, from, to: this.top });
     this.draw();
+  }
+
+  /** Dismisses the unseen messages above the screen. */
+  dismiss() {
+    this.passed.push({ conv: this.c.id, to: this.onScreen[0]?.event });
+    this.client.marks.dismiss(this.c);
   }
 
   async jumpTo(id) {
@@ -128,6 +182,7 @@ export class Tab {
 
   async toEnd(skipsUnread) {
     const { c } = this;
+    if (skipsUnread) this.passed.push({ conv: c.id, from: this.onScreen[0]?.event });
     await this.#whileJumping(this.client.pages.toEnd(c, { skipsUnread }));
     if (this.c === c) this.top = null;
     this.#changed();
@@ -148,8 +203,43 @@ export class Tab {
   }
 
   draw() {
+    if (this.#isClosed) return;
+    if (this.c) this.#drawConversation();
+    else Object.assign(this, { items: [], replies: [] });
+    this.#drawLists();
+    this.#drawn = screenOf(this, this.items, this.replies);
+    this.#hasRun = false;
+  }
+
+  /** Throws if the state has changed what is on screen, without having the views drawn again. */
+  verifyDrawn() {
     const { client, c } = this;
-    if (!c) return;
+    const { network, listeners } = this.browser;
+    this.#hasRun ||= network.usedAt === client.now();
+    // A read of several steps is drawn at its end, and what another tab stores is shown after the tab's own event.
+    const isWaiting = client.connection.requests.size > 0 || client.now() <= network.retryAt || listeners.size > 1;
+    if (!this.#hasRun || isWaiting || this.#isDue || !this.#drawn) return;
+
+    this.#hasRun = false;
+    const items = c ? conversationItems(client, c) : [];
+    const now = screenOf(this, items, client.thread ? threadItems(client, client.thread) : []);
+    const part = Object.keys(now).find((name) => now[name] !== this.#drawn[name]);
+    if (part) throw new Error(`\n! not drawn again: ${part} was ${this.#drawn[part]}\n! and is ${now[part]}`);
+  }
+
+  #drawLists() {
+    const { activity, connection, search } = this.client;
+    const feed = activity.shown;
+    feed?.retryMissing();
+    if (feed && !feed.error && feed.items.length < ACTIVITY_ITEMS && connection.state === 'online') feed.loadMore();
+    search.retryMissing();
+    this.directory.retryMissing();
+  }
+
+  #drawConversation() {
+    const { client, c } = this;
+    c.blockedJump?.retryMissing();
+    client.pins.retryMissing(c);
     if (!this.top && !this.#jumping) client.trim(c);
     this.items = conversationItems(client, c);
     this.#drawThread();
@@ -162,7 +252,10 @@ export class Tab {
     const events = this.onScreen.map(({ event }) => event).filter(({ unsent }) => !unsent);
     if (c.log.ahead) this.top ??= events[0];
     c.place = this.top && (events[0] ?? null);
-    client.seen(c, events.at(-1) ?? null, events[0] ?? null);
+    if (!this.isHidden) {
+      for (const event of events) this.browser.seen.add(`${c.id} ${idOf(event)}`);
+      client.seen(c, events.at(-1) ?? null, events[0] ?? null);
+    }
     for (const item of this.onScreen) if (item.replyTo) item.quoted ??= client.quotes.quotedBy(c, item.event);
     this.#loadNearby(c);
   }
@@ -186,7 +279,10 @@ export class Tab {
 
     const { log } = thread;
     if (log.more && !thread.error && (thread.linked || (!log.ahead && thread.hasUnloaded(this.replies)))) thread.load();
-    thread.look(this.replies, this.replies.slice(-ROWS).filter(({ event }) => !event.unsent).map(({ id }) => id));
+    const visible = this.isHidden ? [] : this.visibleReplies.filter(({ event }) => !event.unsent).map(({ id }) => id);
+    for (const id of visible) this.browser.seen.add(`${thread.c.id} ${id}`);
+    thread.look(this.replies, visible);
     thread.retryMissing();
+    thread.blockedJump?.retryMissing();
   }
 }

@@ -1,18 +1,34 @@
 // The script's end of bridge_test.go: real nodes behind WebSockets, and the clock that they share with the script.
 
 import assert from 'node:assert/strict';
-import { createInterface } from 'node:readline';
+import { readSync, writeFileSync } from 'node:fs';
 import { setImmediate as nextTask } from 'node:timers/promises';
 
 import { FakeTime } from '../../js_test/fake.mjs';
 
 const PATIENCE = 120_000; // ms of virtual time
 
+const [REQUESTS, REPLIES] = [3, 4]; // file descriptors; Node.js may make the standard ones non-blocking
+const buffer = Buffer.alloc(1 << 16);
+
+/** Sends a request to the bridge, and returns its reply. It blocks, so a script that waits for nothing else ends. */
+function exchange(request) {
+  writeFileSync(REQUESTS, `${JSON.stringify(request)}\n`);
+  const chunks = [];
+  do {
+    const size = readSync(REPLIES, buffer);
+    assert.ok(size > 0, 'the bridge has ended');
+    chunks.push(Buffer.from(buffer.subarray(0, size)));
+  } while (chunks.at(-1).at(-1) !== '\n'.charCodeAt(0));
+  return JSON.parse(Buffer.concat(chunks));
+}
+
 export class World {
   time = new FakeTime(0);
-  #replies = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
   #commands = [];
   #sockets = [];
+  /** Called whenever the script has handled all that is due. */
+  afterTurn = () => {};
 
   /**
    * Runs a command of the bridge, and returns its result.
@@ -20,8 +36,18 @@ export class World {
    * @param {string[]} args
    */
   async run(name, ...args) {
-    this.#commands.push({ name, args });
-    return (await this.#turn(0)).at(-1);
+    const result = this.start(name, ...args);
+    await this.#turn(0);
+    return result;
+  }
+
+  /**
+   * Has the next turn run a command, and resolves with its result.
+   * @param {string} name
+   * @param {string[]} args
+   */
+  start(name, ...args) {
+    return new Promise((resolve) => { this.#commands.push({ name, args, resolve }); });
   }
 
   /** @param {number} ms */
@@ -51,69 +77,37 @@ export class World {
   async #turn(limit) {
     const { time } = this;
     const due = [...time.timers.values()].reduce((first, { at }) => Math.min(first, at - time.t), limit);
-    const request = { commands: this.#commands.splice(0), wait_ms: Math.max(0, Math.ceil(due)) };
-    process.stdout.write(`${JSON.stringify(request)}\n`);
-
-    const { now_ms: now, results, frames = [] } = JSON.parse((await this.#replies.next()).value);
+    const commands = this.#commands.splice(0);
+    const wait = commands.some(({ resolve }) => resolve) ? 0 : Math.max(0, Math.ceil(due));
+    const { now_ms: now, results, frames = [] } = exchange({ commands, wait_ms: wait });
     time.t = now;
-    for (const { socket, data } of frames) this.#sockets[socket].receive(data);
+    for (const { socket, data } of frames) this.#sockets[socket](data);
+    for (const [i, { resolve }] of commands.entries()) resolve?.(results[i]);
     await time.pass(0);
     await nextTask();
-    return results;
+    this.afterTurn();
   }
 
   /**
-   * Returns a WebSocket class for a region.
+   * Connects to a region.
+   * @param {'open' | 'open-plain'} command
    * @param {string} region
-   * @param {{delay: number, isUp: boolean, trace?: (line: string) => void}} network the delay is one way, in ms
+   * @param {(data: string) => void} receive it gets no data when the socket is closed
    */
-  socketClass(region, network = { delay: 0, isUp: true }) {
-    const { time } = this;
-    const [commands, sockets] = [this.#commands, this.#sockets];
-    return class {
-      #id = sockets.push(this) - 1;
-      #delay = network.delay;
-      #isBroken = false;
-
-      constructor() {
-        this.#command('open', region);
-        this.#cross(() => this.onopen?.());
-      }
-
-      send(data) {
-        network.trace?.(`> ${data}`);
-        this.#cross(() => this.#command('send', data));
-      }
-
-      receive(data) {
-        this.#cross(() => {
-          if (this.onmessage) network.trace?.(`< ${data}`);
-          if (data) this.onmessage?.({ data });
-          else this.onclose?.({ code: 1006 });
-        });
-      }
-
-      close() {
-        time.env().setTimeout(() => this.#command('close'), this.#delay);
-      }
-
-      #command(name, ...args) {
-        commands.push({ name, socket: this.#id, args });
-      }
-
-      /** Calls f after the delay. Once the network has lost something, the socket stays silent. */
-      #cross(f) {
-        time.env().setTimeout(() => {
-          this.#isBroken ||= !network.isUp;
-          if (!this.#isBroken) f();
-        }, this.#delay);
-      }
-    };
+  connect(command, region, receive) {
+    const socket = this.#sockets.push(receive) - 1;
+    const add = (name, ...args) => { this.#commands.push({ name, socket, args }); };
+    add(command, region);
+    return { send: (data) => add('send', data), close: () => add('close') };
   }
 }
 
 /** A user's connection without any of the client's code. */
 export class Session {
+  /** The `typing` frames that it has received. */
+  typing = [];
+  /** @type {'online' | 'away' | 'offline'} */
+  status = 'online';
   #socket;
   #waiting = new Map();
   #lastId = 0;
@@ -126,15 +120,17 @@ export class Session {
   static async open(world, user, region) {
     const token = await world.run('token', user, region);
     const session = Object.assign(new Session(), { user, region });
-    session.#socket = new (world.socketClass(region))();
-    session.#socket.onmessage = ({ data }) => {
-      const frame = data.includes('"re":') && JSON.parse(data);
-      if (frame) session.#waiting.get(frame.re)?.(frame);
-    };
+    session.#socket = world.connect('open-plain', region, (data) => data && session.#receive(JSON.parse(data)));
 
     const welcome = await world.until(session.ask({ t: 'hello', token, no_room_receipts: true }));
     assert.equal(welcome.t, 'welcome', welcome.message);
     return session;
+  }
+
+  #receive(frame) {
+    if (frame.t === 'typing') this.typing.push(frame);
+    this.#waiting.get(frame.re)?.(frame);
+    this.#waiting.delete(frame.re);
   }
 
   /** Resolves with the response to a frame, which may be an error. */
@@ -144,11 +140,19 @@ export class Session {
     return new Promise((resolve) => { this.#waiting.set(id, resolve); });
   }
 
+  /** Resolves with the response to a request that must succeed. */
+  async get(frame) {
+    const response = await this.ask(frame);
+    assert.notEqual(response.t, 'error', `${frame.t}: ${response.message}`);
+    return response;
+  }
+
   post(frame) {
     this.#socket.send(JSON.stringify(frame));
   }
 
   close() {
+    this.status = 'offline';
     this.#socket.close();
   }
 }

@@ -1,0 +1,167 @@
+// Compares the open conversation and thread of a quiet tab with the model.
+
+import * as Cursor from '../../../client/js/cursor.mjs';
+import { arrange } from '../../static/js/state/items.mjs';
+import { compare, idOf } from '../../static/js/state/log.mjs';
+import { reactionsOf } from '../../static/js/state/reactions.mjs';
+import { newsBelow } from '../../static/js/state/timeline.mjs';
+import { counts, equal } from './compare.mjs';
+
+/** @import { Room } from './fold.mjs' */
+/** @import { Tab } from './tab.mjs' */
+
+/** What the row of a notice must say, by the kind of its event. */
+const NOTICES = {
+  join: () => /added|joined|started/,
+  leave: ({ from, text }) => (from === text ? /left/ : /removed/),
+  rename: ({ text }) => new RegExp(`renamed.*${text}`),
+  topic: ({ text }) => new RegExp(`topic.*${text}`),
+  role: ({ text }) => (text.startsWith('owner') ? /(made|now) .*owner/ : /(removed|no longer) .*owner/),
+  pin: () => /pinned/,
+  call_missed: ({ from }, me) => (from === me ? /Unanswered/ : /Missed/),
+  call_declined: () => /Declined/,
+  call_ended: () => /call, \d/,
+  setting: ({ text }) => new RegExp({ announcement: 'limited', discussion: 'allowed' }[text] ?? text.split(' ')[0]),
+};
+
+/** Reports whether an event is between the ends of a log, or unsent. */
+const isHeldBy = (log, event) => event.origin === 'unsent' || (log.loaded
+  && (!log.more || compare(event, log.events[0]) >= 0) && (!log.ahead || compare(event, log.events.at(-1)) <= 0));
+
+/** Checks that a timeline has all messages between its ends, and all unsent ones. */
+function* checkRows(what, items, log, all, room) {
+  const wanted = new Set(all.filter(({ event }) => isHeldBy(log, event)).map(({ id }) => id));
+  const rows = items.filter(({ type, deleted }) => type === 'message' && !deleted);
+
+  const shown = rows.map(({ id }) => id);
+  const missing = [...wanted].filter((id) => !shown.includes(id));
+  yield* equal(`missing in ${what}`, missing, []);
+  if (missing.length === 0) yield* equal(`order in ${what}`, shown.filter((id) => wanted.has(id)), [...wanted]);
+
+  for (const item of rows) {
+    const message = room.messages.get(item.id);
+    yield* equal(`text in ${what} of ${item.id}`, item.text, message?.text);
+    if (!message) continue;
+
+    const describe = ({ event, root }, isEdited) => [isEdited, root, event.files?.map(({ name }) => name)];
+    yield* equal(`details in ${what} of ${item.id}`, describe(item, item.edited), describe(message, message.isEdited));
+    const reactions = reactionsOf(item, room.me)
+      .map(({ text, count, isMine }) => `${text} ${count}${isMine ? '*' : ''}`);
+    yield* equal(`reactions in ${what} to ${item.id}`, reactions.sort(), room.reactionsTo(item.id));
+  }
+}
+
+/** Checks the rows of the events that aren't messages. Joins may share one, and a ban has that of its removal. */
+function* checkNotices({ items, c }, room) {
+  const rows = new Map(items.filter(({ type }) => type === 'notice').map(({ key, text }) => [key, text]));
+  for (const { id, event } of room.notices) {
+    const pattern = isHeldBy(c.log, event) && NOTICES[event.kind]?.(event, room.me);
+    const text = rows.get(id);
+    const mayLackRow = ['join', 'leave'].includes(event.kind) || event.text?.startsWith('confirmed');
+    if (!pattern || event.data || (mayLackRow && text === undefined)) continue;
+    if (!pattern.test(text ?? '') || /undefined/.test(text)) yield `notice ${id}: have "${text}", want ${pattern}`;
+  }
+}
+
+/** Checks the lines between rows, and which messages go under the name above them. */
+function* checkArrangement({ items, c }, room) {
+  const rows = arrange(items, room.me, c.newAfter);
+  const isNew = ({ type, event }) => type === 'message' && event.from !== room.me && !Cursor.has(c.newAfter, event);
+  const belowLines = rows.filter((_, i) => rows[i - 1]?.type === 'new').map(({ key }) => key);
+  const firstNew = c.newAfter && items.find(isNew);
+  yield* equal('first new message', belowLines, firstNew ? [firstNew.key] : []);
+  yield* equal('arranged rows', rows.filter(({ event }) => event).length, items.length);
+
+  const dayOf = (row) => new Date(row?.ts).toDateString();
+  const days = items.filter((item, i) => dayOf(item) !== dayOf(items[i - 1])).map(dayOf);
+  yield* equal('days', rows.filter(({ type }) => type === 'day').map(dayOf), days);
+
+  for (const [i, row] of rows.entries()) {
+    const above = rows[i - 1];
+    if (row.type !== 'message') continue;
+
+    const continues = above?.type === 'message' && above.event.from === row.event.from
+      && above.replyTo === row.replyTo && row.ts - above.ts < 300_000;
+    yield* equal(`grouping of ${row.id}`, [row.group, Boolean(above?.followed)], [continues, continues]);
+  }
+}
+
+function* checkSummaries(tab, room) {
+  for (const { type, id, root, replies, summary } of tab.items) {
+    if (type !== 'message' || root) continue;
+
+    const wanted = room.repliesTo(id);
+    yield* equal(`replies to ${id}`, replies, wanted.length);
+    if (replies === 0 || wanted.length === 0) continue;
+
+    const people = [...new Set(wanted.map(({ event }) => event.from).reverse())];
+    yield* equal(`last reply to ${id}`, summary?.last?.text, wanted.at(-1).text);
+    yield* equal(`participants of ${id}`, summary?.participants, people.slice(0, summary?.participants.length || 1));
+  }
+}
+
+/**
+ * Checks the open room and thread. This also holds offline, as long as nobody else has written.
+ * @param {Tab} tab
+ * @param {Room} stored
+ */
+export function* checkScreen(tab, stored) {
+  const { c, client: { thread, outbox } } = tab;
+  const room = stored.with(outbox.of(c.id).filter(({ state }) => state !== 'failed'));
+  const isNotFailed = ({ event }) => event.unsent?.state !== 'failed';
+
+  const inRoom = room.standing.filter(({ event }) => !event.in_thread);
+  yield* checkRows('the room', tab.items.filter(isNotFailed), c.log, inRoom, room);
+  yield* checkNotices(tab, room);
+  yield* checkArrangement(tab, room);
+  yield* checkSummaries(tab, room);
+  if (!thread) return;
+
+  const inThread = room.standing.filter(({ id, root }) => id === thread.id || root === thread.id);
+  yield* checkRows('the thread', tab.replies.filter(isNotFailed), thread.log, inThread, room);
+}
+
+/**
+ * Checks those parts of the screen that need a connection.
+ * @param {Tab} tab
+ * @param {Room} room
+ */
+export function* checkLoaded(tab, room) {
+  const { c, client: { thread, me } } = tab;
+  for (const { log, error, loading, blockedJump } of thread ? [c, thread] : [c]) {
+    const isBlocked = blockedJump?.isReady === false;
+    const state = { isLoaded: log.loaded, error, isLoading: Boolean(loading), isBlocked };
+    yield* equal('loading', state, { isLoaded: true, error: '', isLoading: false, isBlocked: false });
+  }
+  if (tab.at === 0) yield* equal('older messages above the screen', c.log.more, false);
+  if (thread && room.repliesTo(thread.id).length > 0) {
+    yield* equal('following', thread.mark.following, room.followed.has(thread.id));
+  }
+
+  for (const { id, replyTo, quoted, deleted } of tab.onScreen) {
+    const text = quoted?.deleted ? '' : quoted?.text;
+    const isKnown = quoted || c.log.isSparse; // raw pages leave it to the user to scroll back
+    if (replyTo && !deleted && isKnown) yield* equal(`quote in ${id}`, text, room.messages.get(replyTo).text);
+  }
+  if (!tab.top) return;
+
+  const isPlaceLost = c.log.more && compare(tab.top, c.log.events[0]) < 0;
+  if (isPlaceLost) yield `place: ${idOf(tab.top)} is no longer held`;
+  if (tab.isHidden) return;
+
+  const last = tab.onScreen.at(-1)?.event;
+  const below = room.unread.filter(({ event }) => last && compare(event, last) > 0);
+  yield* counts('new messages below', newsBelow(c, tab.items, me), below, tab.seenIn(c));
+}
+
+/**
+ * Checks the jumps in a room since the last call. One fails only if its message is gone, or the connection was lost.
+ * @param {Tab} tab
+ * @param {Room} room
+ */
+export function* checkJumps(tab, room) {
+  for (const { conv, id, outcome } of tab.jumps) {
+    const exists = conv === room.info.id && room.messages.get(id)?.text;
+    if (exists && outcome === 'gone') yield `jump: ${id} is said to be deleted`;
+  }
+}

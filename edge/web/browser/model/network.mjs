@@ -1,0 +1,189 @@
+// What lies between a browser and its node: delays, losses, and a node that is slow, busy or of an earlier version.
+
+/** @import { World } from './world.mjs' */
+
+/** The requests that a node answers in parallel with everything else. */
+const READS = new Set(['activity', 'blocks', 'find', 'history', 'info', 'list', 'members', 'notify', 'pins', 'rooms',
+  'search', 'thread', 'threads', 'users']);
+const OF_OLD_MESSAGES = new Set(['history', 'pins']);
+/** Removes from a request what a region ignores before its upgrade. */
+const RAW = Object.fromEntries(['current', 'room_only', 'around', 'since', 'reactions', 'totals_only']
+  .map((name) => [name, undefined]));
+const HOLDS = [10, 60, 300, 900]; // ms
+const RETRY = 300; // ms
+
+export class Network {
+  /** One way, in ms. */
+  delay = 20;
+  isUp = true;
+  /** The chance that a response waits while live events pass it, and that those wait while responses pass them. */
+  crossing = 0;
+  /** The chance that the node refuses a request for now. */
+  refusal = 0;
+  /** The most conversations that the node lists at a time. */
+  listed = Infinity;
+  /** Whether the region pages by messages in their current state. */
+  isUpgraded = true;
+  /** Whether uploads are rejected. */
+  rejectsFiles = false;
+  /** The frames that the tabs have sent, except for pings. */
+  sent = [];
+  /** When a frame other than a ping or its response last reached the network or a tab. */
+  usedAt = 0;
+  /** When the last refused request is due again. */
+  retryAt = 0;
+  /** @type {((line: string) => void) | undefined} */
+  trace;
+
+  /**
+   * @param {World} world
+   * @param {string} region
+   * @param {{chance: (p: number) => boolean, pick: (values: any[]) => any}} dice
+   */
+  constructor(world, region, dice) {
+    Object.assign(this, { world, region, dice });
+  }
+
+  /** Returns a WebSocket class. */
+  socketClass() {
+    const network = this;
+    return class extends Socket {
+      constructor() {
+        super(network);
+      }
+    };
+  }
+
+  /** Makes an HTTP request, as `put` in shared/put.mjs does. */
+  async put({ method = 'GET', url, headers = {}, body }) {
+    const text = await body?.text() ?? '';
+    await new Promise((resolve) => { this.world.time.env().setTimeout(resolve, 4 * this.delay); });
+    this.usedAt = this.world.time.t;
+    if (!this.isUp) throw new Error('The network is down.');
+    if (this.rejectsFiles && method === 'POST') return { status: 415, text: '{}', header: () => null };
+
+    const { pathname, search } = new URL(url);
+    const request = [method, pathname + search, JSON.stringify(headers), text];
+    const response = await this.world.start('http', this.region, ...request);
+    const fields = new Headers(response.headers);
+    return { ...response, header: (name) => fields.get(name) };
+  }
+
+  /** Returns the error with which the node refuses a request, or nothing. */
+  refuse({ t, id, ...fields }) {
+    const isChange = t === 'notify' && Object.keys(fields).length > 0;
+    const isRefusable = (READS.has(t) && !isChange) || t === 'send' || t === 'watch';
+    if (!isRefusable || !this.refusal || !this.dice.chance(this.refusal)) return undefined;
+
+    this.retryAt = this.world.time.t + 2 * this.delay + Math.max(...HOLDS) + RETRY;
+    const code = this.dice.pick(['rate_limited', 'unavailable']);
+    const isOld = code === 'unavailable' && (OF_OLD_MESSAGES.has(t) || fields.forward);
+    return { t: 'error', re: id, code, message: 'try again', retry_ms: RETRY, reason: isOld ? 'history' : undefined };
+  }
+
+  /** Returns for how many ms a frame waits at the node. */
+  hold(chance) {
+    return chance && this.dice.chance(chance) ? this.dice.pick(HOLDS) : 0;
+  }
+}
+
+class Socket {
+  #network;
+  #delay;
+  #node;
+  #isBroken = false;
+  /** @type {Map<number, string>} the type of each pending request */
+  #requests = new Map();
+  /** @type {Set<string>} the responses that wait */
+  #held = new Set();
+  /** When the last of the frames that keep their order leaves the node. */
+  #orderedAt = 0;
+
+  /** @param {Network} network */
+  constructor(network) {
+    this.#network = network;
+    this.#delay = network.delay;
+    this.#node = network.world.connect('open', network.region, (data) => this.#receive(data));
+    this.#cross(() => this.onopen?.());
+  }
+
+  send(data) {
+    const network = this.#network;
+    const frame = JSON.parse(data);
+    this.#requests.set(frame.id, frame.t);
+    if (frame.t !== 'ping') this.#note('>', data);
+    if (frame.t !== 'ping') network.sent.push(frame);
+
+    const refusal = network.refuse(frame);
+    const sent = frame.current && !network.isUpgraded ? JSON.stringify({ ...frame, ...RAW }) : data;
+    this.#cross(() => (refusal ? this.#receive(JSON.stringify(refusal)) : this.#node.send(sent)));
+  }
+
+  close() {
+    this.#after(this.#delay, () => this.#node.close());
+  }
+
+  /** Takes a frame from the node. */
+  #receive(data) {
+    const network = this.#network;
+    const frame = JSON.parse(data || '{}');
+    const request = frame.re && this.#requests.get(frame.re);
+    this.#requests.delete(frame.re);
+
+    if (request === 'ping') this.#cross(() => this.onmessage?.({ data }));
+    else if (READS.has(request) || request === 'send') this.#sendResponse(this.#shorten(frame) ?? data);
+    else {
+      // A node sends no response about a conversation after the frame that ends the user's membership.
+      const mayEndMembership = frame.kind === 'leave' || frame.t === 'error';
+      if (mayEndMembership) for (const response of this.#held) this.#release(response);
+
+      const { t: now } = network.world.time;
+      this.#orderedAt = Math.max(this.#orderedAt, now + network.hold(network.crossing / 4));
+      this.#deliver(this.#shorten(frame) ?? data, this.#orderedAt - now);
+    }
+  }
+
+  /** Returns a list with fewer conversations, if the frame has too many. */
+  #shorten(frame) {
+    const { listed } = this.#network;
+    if (!(frame.conversations?.length > listed)) return undefined;
+    return JSON.stringify({ ...frame, conversations: frame.conversations.slice(0, listed), more: true });
+  }
+
+  #sendResponse(data) {
+    const hold = this.#network.hold(this.#network.crossing);
+    this.#held.add(data);
+    if (hold > 0) this.#after(hold, () => this.#release(data));
+    else this.#release(data);
+  }
+
+  #release(data) {
+    if (this.#held.delete(data)) this.#deliver(data, 0);
+  }
+
+  #deliver(data, wait) {
+    this.#cross(() => {
+      if (this.onmessage) this.#note('<', data);
+      if (data) this.onmessage?.({ data });
+      else this.onclose?.({ code: 1006 });
+    }, wait);
+  }
+
+  #note(direction, data) {
+    const network = this.#network;
+    network.usedAt = network.world.time.t;
+    network.trace?.(`${network.usedAt % 1e6} ${direction} ${data}`);
+  }
+
+  /** Calls f after the delay. Once the network has lost something, the socket stays silent. */
+  #cross(f, wait = 0) {
+    this.#after(wait + this.#delay, () => {
+      this.#isBroken ||= !this.#network.isUp;
+      if (!this.#isBroken) f();
+    });
+  }
+
+  #after(ms, f) {
+    this.#network.world.time.env().setTimeout(f, ms);
+  }
+}

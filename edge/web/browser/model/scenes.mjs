@@ -1,0 +1,399 @@
+// Steps that start from a quiet tab, and check what happens in the next moments.
+
+import { idOf } from '../../../client/js/order.mjs';
+import { reactionsOf } from '../../static/js/state/reactions.mjs';
+import { excerpt } from '../../static/js/state/search.mjs';
+import { checkEntry } from './check_sidebar.mjs';
+import { checkScreen } from './check_timeline.mjs';
+import { between } from './compare.mjs';
+import { anyoneElse, anyRoom, withEvent } from './picks.mjs';
+import { ME, OWNER } from './scenario.mjs';
+import { burst } from './steps_others.mjs';
+import { moveInThread, noteWritten, openThread, write } from './steps_user.mjs';
+
+/** Opens a room, checks it, and returns its model. */
+async function enterRoom(s) {
+  const conv = anyRoom(s);
+  if (s.tab.c?.id !== conv) s.tab.open(conv);
+  await s.check();
+  if (s.tab.c?.id === conv) return s.account.rooms.get(conv);
+
+  s.tab.open(conv); // a new tab didn't know it yet
+  await s.check();
+  return s.account.rooms.get(conv);
+}
+
+/** Writes without a connection. The screen must then show the last known state plus the outbox. */
+async function writeOffline(s) {
+  await s.check();
+  const { tab } = s;
+  s.setOnline(false);
+  if (s.chance(0.3)) tab.open(s.pick(s.sent.keys()));
+  if (s.chance(0.3)) openThread(s);
+
+  const written = [];
+  for (let i = 0; i < 3 && tab.c?.member; i++) {
+    const wasLoaded = tab.c.log.loaded;
+    written.push(write(s));
+    await s.world.pass(100);
+    s.report(wasLoaded && !tab.c.log.loaded ? ['offline: the timeline is empty'] : []);
+    s.report([...checkScreen(tab, s.account.rooms.get(tab.c.id))].map((problem) => `offline, ${problem}`));
+    s.expectInTabs('outbox', ({ outbox }) => outbox.items.map(({ key }) => key), s.written.map(({ key }) => key));
+  }
+  return written.join(' ');
+}
+
+/** Reloads without a connection. The tab must show what it had, from the browser's storage. */
+async function reloadOffline(s) {
+  const { info: { id: conv } } = await enterRoom(s);
+  await s.world.until(s.tab.toEnd(false));
+  await s.check();
+  const names = ({ profiles }) => [...s.sessions.keys()].map((user) => profiles.known.get(user)?.name ?? '');
+  const before = names(s.tab.client);
+
+  s.setOnline(false);
+  await s.reload();
+  const { tab } = s;
+  const rooms = [...s.account.rooms.values()].filter(Boolean);
+  s.expect('stored conversations', rooms.filter(({ info }) => !tab.client.get(info.id)).length, 0);
+  s.report(rooms.flatMap((room) => [...checkEntry(s, tab, room)].filter((problem) => !problem.startsWith('title'))));
+
+  tab.open(conv);
+  await s.world.pass(100);
+  s.expect('stored room', tab.c.log.loaded, true);
+  if (s.tabs.length === 1) s.expect('stored names', names(tab.client), before);
+  s.report(checkScreen(tab, s.account.rooms.get(conv)));
+  s.setOnline(true);
+}
+
+/** Opens a link in a new tab. With a working network, it must lead to its message. */
+async function openLink(s, conv, { id, in_thread: isInThread }) {
+  s.network.isUpgraded ||= Boolean(isInThread); // raw pages open a thread at its end
+  await s.check();
+  await s.reload();
+  if (!s.tab.client.get(conv)) await s.settle();
+  s.tab.open(conv, id);
+  await s.settle();
+
+  const isShown = [...s.tab.onScreen, ...s.tab.replies].some((item) => item.id === id);
+  s.report(s.account.rooms.get(conv)?.messages.get(id)?.text && !isShown ? [`link: ${id} isn't shown`] : []);
+}
+
+/** Returns to a room with many unread messages. It must open at the first, and keep them unread after an answer. */
+async function returnToBacklog(s) {
+  const { info: { id: conv } } = await enterRoom(s);
+  s.markedRead.add(conv);
+  s.tab.client.markRead(s.tab.c);
+  await s.check();
+
+  const count = s.pick([20, 230]);
+  s.tabs.shift().close();
+  await s.world.until(s.send(anyoneElse(s, conv), conv, { text: s.newWord() }));
+  const first = s.sent.get(conv).at(-1).id;
+  await s.world.pass(200);
+  await burst(s, conv, count, () => ({ text: s.newWord() }));
+  s.browser.archive.delete(conv);
+  s.network.isUpgraded = true;
+
+  await s.openTab();
+  await s.settle();
+  s.tab.open(conv);
+  await s.check();
+  s.expect('first row', s.tab.onScreen[0]?.id, first);
+
+  s.tab.client.send(conv, { text: s.newWord() });
+  s.tab.toEnd(false);
+  await s.check();
+}
+
+/** Has someone write a message. It must alert once, have a delivery time, and cost no request for a crowd's sake. */
+async function receive(s) {
+  const { info: { id: conv }, canPost } = await enterRoom(s);
+  const sender = anyoneElse(s, conv);
+  const isHail = s.chance(0.4) && !s.account.blocked.includes(sender.user);
+  const sentBefore = s.network.sent.length;
+  const mentions = isHail ? ['@active'] : undefined;
+  const id = canPost && await s.world.until(s.send(sender, conv, { text: s.newWord(), mentions }));
+  if (!id) return;
+
+  if (isHail) s.hails.add(`${conv} ${id}`);
+  await s.settle();
+  s.expect('alerts', s.tab.alerts, [`${conv} ${id}`]);
+  const { event } = s.tab.items.find((item) => item.id === id) ?? {};
+  if (event) {
+    s.expect('delivery', [event.took < 2000, Boolean(event.delayed)], [true, false]);
+    s.expect('highlighted', s.tab.client.hails.has(event), isHail);
+  }
+  const requests = s.network.sent.slice(sentBefore).filter(({ t }) => t !== 'mark' && t !== 'users');
+  if (!isHail) s.expect('requests', requests, []);
+}
+
+/** Has both regions write in a partition. The late message must be labeled, and stay unread until it is seen. */
+async function partition(s) {
+  const { info: { id: conv }, canPost } = await enterRoom(s);
+  if (!canPost) return;
+  await s.world.until(s.tab.toEnd(true));
+
+  s.hadFaults = true;
+  await s.world.run('cut');
+  const late = await s.world.until(s.send(s.sessions.get(OWNER), conv, { text: s.newWord() }));
+  await s.world.pass(3000);
+  for (let i = s.pick([1, 15]); i > 0; i--) await s.world.until(s.send(s.device, conv, { text: s.newWord() }));
+  await s.check();
+  s.expect('late message is delayed', s.tab.items.find(({ id }) => id === late)?.event.delayed, true);
+}
+
+/** Has the user follow a link into a long thread that she follows, and move through it while it grows. */
+async function longThread(s) {
+  const { info: { id: conv }, canPost } = await enterRoom(s);
+  const ref = canPost && await s.world.until(s.send(s.device, conv, { text: s.newWord() }));
+  if (!ref) return;
+
+  await s.world.pass(200);
+  await burst(s, conv, 240, () => ({ text: s.newWord(), ref, in_thread: true }));
+  const reply = s.sent.get(conv).at(-s.pick([30, 120, 200]));
+  s.browser.archive.delete(conv);
+  s.network.isUpgraded = true;
+  await s.reload();
+  await s.settle();
+  s.tab.open(conv, reply.id);
+  await s.check();
+  s.expect('linked reply', s.tab.replies.some(({ id }) => id === reply.id), true);
+
+  for (let i = 0; i < 3; i++) {
+    const { thread } = s.tab.client;
+    const [size, hadNewer] = [s.tab.replies.length, thread.log.ahead];
+    const move = s.pick(['next', 'toEnd', 'load', 'dismiss']);
+    const hasMore = { next: hadNewer, load: thread.log.more }[move];
+    await s.run(move, () => moveInThread(s, move));
+    await s.world.until(s.send(anyoneElse(s, conv), conv, { text: s.newWord(), ref, in_thread: true }));
+    await s.check();
+
+    if (hasMore) s.report(between(`replies after ${move}`, s.tab.replies.length, size + 2, Infinity));
+    if (move === 'toEnd') s.expect('later replies', thread.log.ahead, false);
+    if (move === 'dismiss') s.expect('unseen replies', thread.unseen(s.tab.replies).length, 0);
+  }
+}
+
+/** Hails the user in a room that isn't open, so that it stays unread. */
+async function hail(s) {
+  await s.check();
+  const conv = s.pick(s.rooms.filter((id) => id !== s.tab.c?.id));
+  const sender = anyoneElse(s, conv);
+  const id = await s.world.until(s.send(sender, conv, { text: s.newWord(), mentions: ['@active'] }));
+  if (id && !s.account.blocked.includes(sender.user)) s.hails.add(`${conv} ${id}`);
+  await s.check();
+}
+
+/** Has the user and someone else type. */
+async function type(s) {
+  const { info: { id: conv }, canPost } = await enterRoom(s);
+  const { client, c } = s.tab;
+  const other = anyoneElse(s, conv);
+  if (!canPost || s.hidden.has(other.user) || !c.people.some(({ user }) => user === other.user)) return;
+
+  other.typing = [];
+  other.post({ t: 'typing', conv });
+  const sentBefore = s.network.sent.length;
+  for (let i = 0; i < 3; i++) client.typing(conv);
+  await s.world.pass(2000);
+  s.expect('typing', [[...c.typing.keys()], other.typing.map(({ from }) => from)], [[other.user], [ME]]);
+  s.expect('typing frames', s.network.sent.slice(sentBefore).filter(({ t }) => t === 'typing').length, 1);
+
+  const end = s.pick([
+    () => s.world.until(s.send(other, conv, { text: s.newWord() })).then(() => s.world.pass(1500)),
+    () => s.world.pass(5500),
+    () => s.setOnline(false),
+  ]);
+  await end();
+  s.expect('still typing', [...c.typing.keys()], []);
+}
+
+/** Has the user search while she types, and ask for more results. */
+async function search(s) {
+  await s.check();
+  const { search: messages } = s.tab.client;
+  const word = s.pick(s.account.rooms.get(s.rooms[0])?.standing ?? [])?.text.split(' ')[0];
+  const query = s.pick([word ?? 'w', `from:${OWNER}`, `from:${OWNER}`]);
+  const conv = s.pick([null, s.rooms[0]]);
+
+  messages.look(query.slice(0, -2), conv);
+  await s.world.pass(s.pick([10, 300]));
+  messages.look(query, conv);
+  s.tab.draw();
+  const settle = async () => {
+    await s.world.pass(400);
+    await s.settle();
+    for (let i = 0; i < 10 && messages.state !== ''; i++) await s.world.pass(1000);
+  };
+  s.network.refusal = s.pick([0, 1]);
+  await settle();
+  const order = s.pick(['newest', 'best']);
+  messages.sort(order);
+  await settle();
+  messages.loadMore();
+  await settle();
+
+  const frame = { t: 'search', query, order, conv: conv ?? undefined, limit: 40 };
+  const { results, more = false } = await s.ask(s.device, frame);
+  const ids = (all) => all.map(({ event }) => idOf(event));
+  s.expect(`results of ${query}`, ids(messages.results), ids(results));
+  s.expect('more results', [Boolean(messages.more), messages.state], [more, '']);
+  for (const result of query === word ? messages.results : []) {
+    const matches = excerpt(result).filter(({ isMatch }) => isMatch).map(({ text }) => text);
+    s.expect('excerpt', [excerpt(result).map(({ text }) => text).join(''), matches], [result.event.text, [word]]);
+    s.expect('words', messages.wordsOf(idOf(result.event)), [word]);
+  }
+
+  messages.look('');
+  s.tab.draw();
+  s.expect('results of nothing', messages.results, []);
+}
+
+/** Has the user page through the public rooms, and look for a person. */
+async function browse(s) {
+  for (let i = 0; i < 3; i++) {
+    const key = s.newWord();
+    const frame = { t: 'create', kind: 'room', name: `club ${key}`, key, members: [], public: true };
+    await s.ask(s.sessions.get(OWNER), frame);
+  }
+  await s.check();
+  const { client, directory } = s.tab;
+  const query = s.pick(['', 'club']);
+
+  s.network.refusal = s.pick([0, 1]);
+  directory.search('cl');
+  await s.world.pass(s.pick([10, 200]));
+  directory.search(query);
+  await s.world.pass(400);
+  await s.settle();
+  for (let i = 0; i < 10 && directory.error; i++) await s.world.pass(1000);
+  await s.world.until(directory.loadMore());
+
+  const { rooms, next } = await s.ask(s.device, { t: 'rooms', query: query || undefined, limit: 4 });
+  const ids = (all) => all.map(({ id }) => id);
+  s.expect('directory', [ids(directory.results), directory.isLoading], [ids(rooms), false]);
+  if (next) s.expect('more rooms', directory.hasMore, true);
+  directory.search(null);
+  s.tab.draw();
+  s.expect('closed directory', directory.results, []);
+
+  const found = await s.world.until(client.profiles.find(OWNER));
+  s.tab.draw();
+  s.expect('person', found[0]?.user, OWNER);
+  s.expect('names', await s.world.until(client.profiles.namesIn(`${OWNER} ${ME}, ${OWNER}`)), [OWNER, ME]);
+  s.tab.draw();
+}
+
+/** Has the user send files, whose uploads may be slow, be rejected at first, or end with their tab. */
+async function attach(s) {
+  const { info: { id: conv }, canPost } = await enterRoom(s);
+  const { client } = s.tab;
+  if (!canPost) return '';
+
+  const [draft, text] = [`draft.${ME}/${conv}`, s.newWord()];
+  const files = ['a.txt', 'b.txt', 'c.txt'].map((name) => new File([`content of ${name}`], name));
+  const fate = s.pick(['sent', 'rejected', 'reloaded']);
+  s.network.rejectsFiles = fate === 'rejected';
+  client.files.add(draft, files, conv);
+  client.files.remove(draft, client.files.of(draft)[1]);
+  s.expect('drafted files', client.files.of(draft).length, 2);
+  s.expect('files that a reload would lose', [client.files.hasDrafted, client.files.isBusy], [true, true]);
+
+  client.send(conv, { text }, { draft });
+  const { key } = client.outbox.items.at(-1);
+  noteWritten(s, { text, files: fate === 'reloaded' ? ['b.txt'] : ['a.txt', 'c.txt'] }, { mayWait: fate !== 'sent' });
+  client.send(conv, { text: s.newWord() });
+  noteWritten(s, {});
+  s.expect('drafted files', client.files.of(draft), []);
+
+  if (fate === 'reloaded') await s.reload();
+  if (fate !== 'sent') {
+    await s.world.pass(3000);
+    await s.settle();
+    s.expectInTabs('upload', ({ outbox }) => outbox.items.map(({ state }) => state), ['failed']);
+    if (fate === 'rejected') client.retry(key);
+    else s.tab.client.attachments.replace(key, [files[1]]);
+  }
+  await s.world.pass(2000);
+  await s.check();
+
+  const [{ id, name }] = s.account.rooms.get(conv).events.find((event) => event.key === key).files;
+  const url = await s.world.until(s.tab.client.files.source(conv, { id }));
+  s.expect('download', (await s.world.until(s.network.put({ url }))).text, `content of ${name}`);
+  s.expectInTabs('uploads', ({ files: all, store }) => [all.isBusy, store.names('uploading.')], [false, []]);
+  return fate;
+}
+
+/** Has the user type a draft, which other tabs and the next page must have until it is sent. */
+async function draft(s) {
+  const name = `draft.${ME}/${anyRoom(s)}`;
+  const expect = async (text) => {
+    await s.world.pass(10);
+    s.expectInTabs('draft', ({ drafts }) => drafts.get(name)?.text, text);
+  };
+
+  for (const { client: { drafts } } of s.tabs) {
+    const text = s.newWord();
+    drafts.set(name, { id: 'same', text });
+    await expect(text);
+    s.expect('draft of this tab', [drafts.isTypedHere(name), drafts.hasConflict], [true, false]);
+  }
+  if (s.chance(0.5)) {
+    const { text } = s.tab.client.drafts.get(name);
+    await s.reload();
+    await expect(text);
+  }
+  s.tab.client.drafts.remove(name);
+  await expect(undefined);
+}
+
+/** Has the user see who has reacted to a message with more reactions than a page has. */
+async function showAllReactions(s) {
+  await s.check();
+  const { client, items } = s.tab;
+  const item = items.find(({ event, deleted }) => event.moreReactions && !deleted);
+  if (!item) return;
+
+  client.reactions.loadAll(item.event);
+  await s.check();
+  const reactions = s.tab.items.filter(({ id }) => id === item.id).flatMap((row) => reactionsOf(row, ME));
+  s.expect('people who reacted', reactions.map(({ users }) => users.size), reactions.map(({ count }) => count));
+}
+
+/** Signs out, after which the browser must have nothing of the user, and signs in again. */
+async function signOut(s) {
+  await s.check();
+  for (const tab of s.tabs.splice(1)) tab.close();
+  const { client, archive } = s.tab;
+  s.setOnline(false);
+  client.send(s.rooms[0], { text: s.newWord() });
+  client.drafts.set(`draft.${ME}/${s.rooms[0]}`, { text: s.newWord() });
+
+  client.forget();
+  await s.world.until(Promise.all([archive.remove(), s.tabs.shift().close()]));
+  s.expect('stored after signing out', [...s.browser.local.keys(), ...s.browser.archive.keys()], []);
+  s.hails.clear();
+  s.collapsed.clear();
+  s.network.isUp = true;
+  await s.openTab();
+}
+
+/** @type {import('./picks.mjs').Steps} */
+export const SCENES = {
+  writeOffline: [0.7, writeOffline],
+  reloadOffline: [0.34, reloadOffline],
+  openLink: [0.7, withEvent('message', openLink)],
+  returnToBacklog: [0.34, returnToBacklog],
+  receive: [0.7, receive],
+  partition: [0.34, partition],
+  longThread: [0.34, longThread],
+  hail: [0.5, hail],
+  type: [0.34, type],
+  search: [0.5, search],
+  browse: [0.34, browse],
+  attach: [0.5, attach],
+  draft: [0.5, draft],
+  showAllReactions: [0.34, showAllReactions],
+  signOut: [0.15, signOut],
+};
