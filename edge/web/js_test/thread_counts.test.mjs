@@ -124,3 +124,13 @@ test('a thread is listed again if a busy server doesn’t describe its conversat
     assert.equal(unreadOf(t), 1);
   }
 });
+
+test('marking all activity as read covers a thread whose last reply is listed as a mention', async () => {
+  const t = await start(`${EU}:1,${US}:4`);
+  const last = reply(US, 4, 50, { mentions: ['alice'] });
+  await list(t, followed(2, last));
+  t.client.activity.markAllRead(undefined);
+  await settle();
+  await t.socket.answer('activity', { t: 'activity', items: [{ kind: 'mention', ts: 50, event: last, unread: 1 }] });
+  assert.equal(t.socket.take('thread').at(-1).upto, `${EU}:1,${US}:4`);
+});

@@ -152,7 +152,16 @@ export class Activity {
     await feed.refresh();
     while (feed.next && !feed.error && this.#client.connection.state === 'online') await feed.loadMore();
     if (feed.error) throw feed.error;
-    for (const row of this.rowsOf(feed)) this.markRead(row);
+
+    const { threads } = this.#client;
+    for (const row of this.rowsOf(feed)) {
+      const [{ kind: rowKind, event }] = row.items;
+      const c = this.#client.get(event.conv);
+      // A last reply that mentions the user is listed in place of its thread.
+      const hidesThread = !kind && rowKind === 'mention' && threads.unreadOf(c, threadOf(event)) > 0;
+      if (hidesThread) threads.markRead(c, threadOf(event));
+      this.markRead(row);
+    }
   }
 
   /**
