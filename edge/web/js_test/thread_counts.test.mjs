@@ -134,3 +134,24 @@ test('marking all activity as read covers a thread whose last reply is listed as
   await t.socket.answer('activity', { t: 'activity', items: [{ kind: 'mention', ts: 50, event: last, unread: 1 }] });
   assert.equal(t.socket.take('thread').at(-1).upto, `${EU}:1,${US}:4`);
 });
+
+test('a thread counts in Activity once the mention that stood in for it is read', async () => {
+  const marks = [
+    { t: 'mark', conv: CONV, from: 'alice', upto: `${US}:4` },
+    { t: 'thread_mark', conv: CONV, root: ROOT, following: true, read: `${US}:4` },
+  ];
+  for (const mark of marks) {
+    const t = await start();
+    const last = reply(US, 4, 50, { mentions: ['alice'], in_thread: false });
+    const activity = (kind) => (
+      t.socket.answer('activity', { t: 'activity', items: [{ kind, event: last, unread: 1 }] }));
+    await list(t, followed(2, last));
+    await t.time.pass(500);
+    await activity('mention');
+
+    await t.socket.frame(mark);
+    await t.time.pass(500);
+    await activity('reply');
+    assert.equal(t.client.activity.unread.count, 1);
+  }
+});

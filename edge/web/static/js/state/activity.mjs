@@ -184,9 +184,25 @@ export class Activity {
     if (this.#isCarriedOver) this.#refreshIn(0);
   }
 
-  /** @param {{from: string, dm_settings?: object}} frame */
-  #onMark({ from, dm_settings: settings }) {
-    if (settings || (from === this.#client.me && this.unread.more)) this.#refreshIn(SOON);
+  /**
+   * @param {{from: string, dm_settings?: object}} frame
+   * @param {Conversation | null} c
+   */
+  #onMark({ from, dm_settings: settings }, c) {
+    if (settings || (from === this.#client.me && (this.unread.more || this.#mayHideThread(c)))) this.#refreshIn(SOON);
+  }
+
+  /**
+   * Reports whether the unread items may lack a thread, because a mention that is now read was listed in its place.
+   * @param {Conversation | null} c
+   */
+  #mayHideThread(c) {
+    const { threads } = this.#client;
+    const roots = c ? threads.unreadIn(c) : [];
+    if (!c || roots.length === 0) return false;
+
+    return this.#unread.isLoading || this.#unread.items.some(({ kind, event }) => (
+      kind === 'mention' && event.conv === c.id && roots.includes(threadOf(event)) && !threads.isUnread(c, event)));
   }
 
   /** @param {{conv: string, root: string, following?: boolean}} frame */
