@@ -7,6 +7,7 @@ import (
 	"io"
 	"math"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -74,6 +75,7 @@ func (b *bridge) serve(requests *json.Decoder, replies *json.Encoder) {
 		var a reply
 		for _, c := range q.Commands {
 			a.Results = append(a.Results, b.run(c))
+			synctest.Wait() // so that nodes accept events in the order of the commands
 		}
 		a.Frames = b.awaitFrames(time.Duration(q.WaitMS) * time.Millisecond)
 		a.NowMS = time.Now().UnixMilli()
@@ -212,5 +214,6 @@ func (b *bridge) awaitFrames(timeout time.Duration) []frame {
 	defer b.mu.Unlock()
 	frames := b.frames
 	b.frames = nil
+	slices.SortStableFunc(frames, func(x, y frame) int { return x.Socket - y.Socket })
 	return frames
 }

@@ -3,9 +3,9 @@
 import * as Cursor from '../../../client/js/cursor.mjs';
 import { arrange } from '../../static/js/state/items.mjs';
 import { compare, idOf } from '../../static/js/state/log.mjs';
-import { reactionsOf } from '../../static/js/state/reactions.mjs';
+import { ownReactions, reactionsOf } from '../../static/js/state/reactions.mjs';
 import { newsBelow } from '../../static/js/state/timeline.mjs';
-import { counts, equal } from './compare.mjs';
+import { between, equal } from './compare.mjs';
 
 /** @import { Room } from './fold.mjs' */
 /** @import { Tab } from './tab.mjs' */
@@ -28,6 +28,9 @@ const NOTICES = {
 const isHeldBy = (log, event) => event.origin === 'unsent' || (log.loaded
   && (!log.more || compare(event, log.events[0]) >= 0) && (!log.ahead || compare(event, log.events.at(-1)) <= 0));
 
+/** Reports whether a log has raw pages from the past, which lack later edits, deletions and reactions. */
+const lacksChanges = (log) => log.ahead && !log.isSparse;
+
 /** Checks that a timeline has all messages between its ends, and all unsent ones. */
 function* checkRows(what, items, log, all, room) {
   const wanted = new Set(all.filter(({ event }) => isHeldBy(log, event)).map(({ id }) => id));
@@ -38,7 +41,7 @@ function* checkRows(what, items, log, all, room) {
   yield* equal(`missing in ${what}`, missing, []);
   if (missing.length === 0) yield* equal(`order in ${what}`, shown.filter((id) => wanted.has(id)), [...wanted]);
 
-  for (const item of rows) {
+  for (const item of lacksChanges(log) ? [] : rows) {
     const message = room.messages.get(item.id);
     yield* equal(`text in ${what} of ${item.id}`, item.text, message?.text);
     if (!message) continue;
@@ -48,6 +51,9 @@ function* checkRows(what, items, log, all, room) {
     const reactions = reactionsOf(item, room.me)
       .map(({ text, count, isMine }) => `${text} ${count}${isMine ? '*' : ''}`);
     yield* equal(`reactions in ${what} to ${item.id}`, reactions.sort(), room.reactionsTo(item.id));
+    for (const { text, mine } of reactionsOf(item, room.me)) {
+      yield* equal(`own ${text} to ${item.id}`, ownReactions(item, room.me, text), mine);
+    }
   }
 }
 
@@ -114,7 +120,7 @@ export function* checkScreen(tab, stored) {
   yield* checkRows('the room', tab.items.filter(isNotFailed), c.log, inRoom, room);
   yield* checkNotices(tab, room);
   yield* checkArrangement(tab, room);
-  yield* checkSummaries(tab, room);
+  if (!lacksChanges(c.log)) yield* checkSummaries(tab, room);
   if (!thread) return;
 
   const inThread = room.standing.filter(({ id, root }) => id === thread.id || root === thread.id);
@@ -140,7 +146,7 @@ export function* checkLoaded(tab, room) {
 
   for (const { id, replyTo, quoted, deleted } of tab.onScreen) {
     const text = quoted?.deleted ? '' : quoted?.text;
-    const isKnown = quoted || c.log.isSparse; // raw pages leave it to the user to scroll back
+    const isKnown = c.log.isSparse || (quoted && !c.log.ahead); // raw pages leave it to the user to scroll back
     if (replyTo && !deleted && isKnown) yield* equal(`quote in ${id}`, text, room.messages.get(replyTo).text);
   }
   if (!tab.top) return;
@@ -151,7 +157,11 @@ export function* checkLoaded(tab, room) {
 
   const last = tab.onScreen.at(-1)?.event;
   const below = room.unread.filter(({ event }) => last && compare(event, last) > 0);
-  yield* counts('new messages below', newsBelow(c, tab.items, me), below, tab.seenIn(c));
+  const { number, isMinimum } = newsBelow(c, tab.items, me);
+  const least = isMinimum ? 0 : below.filter(({ event }) => !tab.seenIn(c)(event)).length;
+  // Far back, the number is the conversation's count, which may include messages that were passed.
+  const most = c.log.ahead ? room.unread : below;
+  if (!lacksChanges(c.log)) yield* between('new messages below', number, least, most.length);
 }
 
 /**

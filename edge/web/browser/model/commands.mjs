@@ -105,6 +105,9 @@ async function ownDirect(s) {
   const c = client.get(conv);
   const isBlocked = () => s.account.blocked.includes(other.user);
   await expectEffect(s, 'blocked', client.block(c, true), isBlocked, true);
+  client.send(conv, { text: s.newWord() });
+  await s.settle();
+  s.expect('refusals', client.outbox.items.map(({ error }) => error.startsWith('You blocked')), [true]);
   await expectEffect(s, 'blocked', client.block(c, false), isBlocked, false);
 
   await s.world.until(client.remove(conv, [ME]));
@@ -116,7 +119,7 @@ async function ownDirect(s) {
 
 async function pin(s, client, c, room) {
   const id = anyRow(s)?.id;
-  if (!id || !room().canPost || room().isDirect) return;
+  if (!id || !room().canPost) return;
 
   const on = !client.pins.has(c, id);
   await expectEffect(s, 'pinned', client.pins.change(c, id, on), () => room().pins.includes(id), on);
@@ -177,11 +180,11 @@ export const COMMANDS = {
   ownRoom: [0.34, ownRoom],
   joinRoom: [0.34, joinRoom],
   ownDirect: [0.34, ownDirect],
-  ownPin: [0.34, inOpenConv(pin)],
+  ownPin: [0.5, inOpenConv(pin)],
   follow: [0.7, inOpenConv(follow)],
   markUnread: [0.34, inOpenConv(markUnread)],
   markRead: [0.34, markRead],
-  markAllActivityRead: [0.2, markAllActivityRead],
+  markAllActivityRead: [0.34, markAllActivityRead],
   catchUp: [0.34, inOpenConv(catchUp)],
   setProfile: [0.34, setProfile],
 };

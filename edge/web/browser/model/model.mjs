@@ -10,7 +10,7 @@ import { USER } from './steps_user.mjs';
 
 const DAYS = 3;
 const PAUSES = [0, 0, 5, 30, 100, 700]; // ms
-const CHECK_CHANCE = 0.1;
+const CHECK_CHANCE = 0.07;
 const STEPS = { ...OTHERS, ...USER, ...FAULTS, ...COMMANDS, ...SCENES };
 
 const seed = Number(process.argv[2]);

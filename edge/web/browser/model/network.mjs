@@ -1,5 +1,7 @@
 // What lies between a browser and its node: delays, losses, and a node that is slow, busy or of an earlier version.
 
+import assert from 'node:assert/strict';
+
 /** @import { World } from './world.mjs' */
 
 /** The requests that a node answers in parallel with everything else. */
@@ -10,7 +12,8 @@ const OF_OLD_MESSAGES = new Set(['history', 'pins']);
 const RAW = Object.fromEntries(['current', 'room_only', 'around', 'since', 'reactions', 'totals_only']
   .map((name) => [name, undefined]));
 const HOLDS = [10, 60, 300, 900]; // ms
-const RETRY = 300; // ms
+const RETRY = 600; // ms
+const MAX_REPEATS = 12; // of a request within that time, each of which a step or a live event may have caused
 
 export class Network {
   /** One way, in ms. */
@@ -20,7 +23,7 @@ export class Network {
   crossing = 0;
   /** The chance that the node refuses a request for now. */
   refusal = 0;
-  /** The most conversations that the node lists at a time. */
+  /** The most conversations, pins or threads that the node lists at a time. */
   listed = Infinity;
   /** Whether the region pages by messages in their current state. */
   isUpgraded = true;
@@ -81,6 +84,13 @@ export class Network {
     return { t: 'error', re: id, code, message: 'try again', retry_ms: RETRY, reason: isOld ? 'history' : undefined };
   }
 
+  /** Returns what the node makes of a request. */
+  restrict(frame) {
+    if (frame.current && !this.isUpgraded) return { ...frame, ...RAW };
+    const isShortened = (frame.t === 'pins' || frame.t === 'threads') && this.listed < Infinity;
+    return isShortened ? { ...frame, limit: this.listed } : frame;
+  }
+
   /** Returns for how many ms a frame waits at the node. */
   hold(chance) {
     return chance && this.dice.chance(chance) ? this.dice.pick(HOLDS) : 0;
@@ -96,6 +106,8 @@ class Socket {
   #requests = new Map();
   /** @type {Set<string>} the responses that wait */
   #held = new Set();
+  /** @type {{request: string, at: number}[]} the latest requests to a busy node */
+  #refusable = [];
   /** When the last of the frames that keep their order leaves the node. */
   #orderedAt = 0;
 
@@ -111,16 +123,29 @@ class Socket {
     const network = this.#network;
     const frame = JSON.parse(data);
     this.#requests.set(frame.id, frame.t);
-    if (frame.t !== 'ping') this.#note('>', data);
-    if (frame.t !== 'ping') network.sent.push(frame);
+    if (frame.t !== 'ping') {
+      this.#note('>', data);
+      this.#countRepeats(frame);
+      network.sent.push(frame);
+    }
 
     const refusal = network.refuse(frame);
-    const sent = frame.current && !network.isUpgraded ? JSON.stringify({ ...frame, ...RAW }) : data;
+    const sent = JSON.stringify(network.restrict(frame));
     this.#cross(() => (refusal ? this.#receive(JSON.stringify(refusal)) : this.#node.send(sent)));
   }
 
   close() {
     this.#after(this.#delay, () => this.#node.close());
+  }
+
+  /** Throws if the client repeats a refused request again and again without waiting as it was told. */
+  #countRepeats({ id, ...fields }) {
+    const { world: { time }, refusal } = this.#network;
+    const request = JSON.stringify(fields);
+    const recent = this.#refusable.filter(({ at }) => time.t - at < RETRY);
+    this.#refusable = refusal > 0 ? [...recent, { request, at: time.t }] : [];
+    const isStorm = recent.filter((earlier) => earlier.request === request).length >= MAX_REPEATS;
+    assert.ok(!isStorm, `request ${id} ignores retry_ms: ${request}`);
   }
 
   /** Takes a frame from the node. */

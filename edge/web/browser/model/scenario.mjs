@@ -22,7 +22,7 @@ export const HOMES = { ann: 'aa', amy: 'aa', abe: 'aa', ben: 'bb', bea: 'bb', bo
 const QUIET = 1600; // ms without a frame, after which no mark or request waits
 const BUSY = 90_000; // ms after which tabs must have become quiet
 const SLOW = 7000; // ms within which presence changes
-const AFTER_FAULTS = 45_000; // ms within which all retries are done
+export const AFTER_FAULTS = 45_000; // ms within which all retries are done
 
 /** A source of random choices. */
 class Dice {
@@ -113,6 +113,8 @@ export class Scenario extends Dice {
   }
 
   async start() {
+    await this.heal();
+    await this.world.pass(1000 - (this.world.time.t % 1000)); // nodes take a few ms more or less to start
     await this.signIn();
     for (const name of ['tea', 'cake']) {
       const fields = { kind: 'room', name, key: name, members: Object.keys(HOMES) };

@@ -7,8 +7,8 @@ import { checkEntry } from './check_sidebar.mjs';
 import { checkScreen } from './check_timeline.mjs';
 import { between } from './compare.mjs';
 import { anyoneElse, anyRoom, withEvent } from './picks.mjs';
-import { ME, OWNER } from './scenario.mjs';
-import { burst } from './steps_others.mjs';
+import { AFTER_FAULTS, ME, OWNER } from './scenario.mjs';
+import { burst, OTHERS } from './steps_others.mjs';
 import { moveInThread, noteWritten, openThread, write } from './steps_user.mjs';
 
 /** Opens a room, checks it, and returns its model. */
@@ -40,6 +40,7 @@ async function writeOffline(s) {
     s.report([...checkScreen(tab, s.account.rooms.get(tab.c.id))].map((problem) => `offline, ${problem}`));
     s.expectInTabs('outbox', ({ outbox }) => outbox.items.map(({ key }) => key), s.written.map(({ key }) => key));
   }
+  if (s.chance(0.5)) await s.reload();
   return written.join(' ');
 }
 
@@ -125,7 +126,8 @@ async function receive(s) {
     s.expect('highlighted', s.tab.client.hails.has(event), isHail);
   }
   const requests = s.network.sent.slice(sentBefore).filter(({ t }) => t !== 'mark' && t !== 'users');
-  if (!isHail) s.expect('requests', requests, []);
+  const mayRetry = s.world.time.t < s.network.retryAt + AFTER_FAULTS;
+  if (!isHail && !mayRetry) s.expect('requests', requests, []);
 }
 
 /** Has both regions write in a partition. The late message must be labeled, and stay unread until it is seen. */
@@ -185,6 +187,34 @@ async function hail(s) {
   await s.check();
 }
 
+/** Closes the tab right after it has shown a new message, which must then be read on the server. */
+async function glance(s) {
+  const { info: { id: conv } } = await enterRoom(s);
+  await s.world.until(s.tab.toEnd(true));
+  await s.settle();
+  s.tab.dismiss();
+  await s.check();
+
+  const id = await s.world.until(s.send(anyoneElse(s, conv), conv, { text: s.newWord() }));
+  await s.world.pass(350);
+  const wasSeen = s.browser.seen.has(`${conv} ${id}`);
+  await s.reload();
+  await s.check();
+  if (wasSeen) s.expect('unread after closing', s.account.rooms.get(conv).unread.length, 0);
+}
+
+/** Has others make one change at a time, so that the requests for one don't make up for a miss of another. */
+async function oneByOne(s) {
+  await s.check();
+  const changes = ['say', 'reply', 'reply', 'react', 'react', 'edit', 'edit', 'delete', 'delete', 'unreact',
+    'moderate', 'pin', 'changeRoom', 'markThreadElsewhere', 'readElsewhere', 'setElsewhere'];
+  for (let i = 0; i < 5; i++) {
+    const name = s.pick(changes);
+    await s.run(name, OTHERS[name][1]);
+    await s.check();
+  }
+}
+
 /** Has the user and someone else type. */
 async function type(s) {
   const { info: { id: conv }, canPost } = await enterRoom(s);
@@ -218,6 +248,7 @@ async function search(s) {
   const conv = s.pick([null, s.rooms[0]]);
 
   messages.look(query.slice(0, -2), conv);
+  s.tab.draw();
   await s.world.pass(s.pick([10, 300]));
   messages.look(query, conv);
   s.tab.draw();
@@ -386,6 +417,8 @@ export const SCENES = {
   openLink: [0.7, withEvent('message', openLink)],
   returnToBacklog: [0.34, returnToBacklog],
   receive: [0.7, receive],
+  glance: [0.34, glance],
+  oneByOne: [1.5, oneByOne],
   partition: [0.34, partition],
   longThread: [0.34, longThread],
   hail: [0.5, hail],

@@ -20,7 +20,7 @@ export function screenOf(tab, items, replies) {
   // A status that expires is drawn again only at the next full minute.
   const statusOf = (user) => (profiles.detailsOf(user).status_until ? '' : profiles.statusOf(user));
   const describePerson = (user) => [profiles.name(user), statusOf(user), signals.statusOf(user)];
-  const describeRow = (item) => [item.key, item.text, item.replies, item.summary?.last?.text, item.event.unsent?.error,
+  const describeRow = (item) => [item.key, item.text, item.event.unsent?.error, item.replies, item.summary?.last?.text,
     item.type === 'message' && reactionsOf(item, me).map(({ count }) => count)];
   const describeEntry = (entry) => [client.title(entry), badgeOf(client, entry), entry.last?.text];
   const visible = new Set(tab.onScreen.map(({ key }) => key));
@@ -31,12 +31,13 @@ export function screenOf(tab, items, replies) {
     me: describePerson(me),
     header: c && [c.topic, c.count, c.canPost, c.pins.map(({ text }) => text), [...c.typing.keys()]],
     members: c?.people.map(({ user, role }) => [role, describePerson(user)]),
-    timeline: c && [c.error, c.blockedJump?.isReady, items.filter(({ key }) => visible.has(key)).map(describeRow)],
+    history: c && [c.error, c.log.loaded, c.blockedJump?.isReady],
+    timeline: items.filter(({ key }) => visible.has(key)).map(describeRow),
     thread: client.thread && [client.thread.mark.following, replies.slice(-3).map(describeRow)],
     activityBadge: activity.unread,
     activity: activity.shown && activity.rowsOf(activity.shown).map(({ key, unread }) => [key, unread]),
     saved: client.notify.saved.map(({ conv, ref }) => client.quotes.get(conv, ref)?.text),
-    search: [search.error, search.results.map(({ event }) => idOf(event))],
+    search: [search.state, search.error, search.results.map(({ event }) => idOf(event))],
     directory: [directory.error, directory.results.map(({ name }) => name)],
   };
   return Object.fromEntries(Object.entries(parts).map(([name, part]) => [name, JSON.stringify(part)]));

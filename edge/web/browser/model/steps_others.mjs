@@ -40,7 +40,8 @@ function changeRoom(s) {
     { t: 'add', users: [...s.sessions.keys()] },
   ].filter(Boolean));
   if (frame.t === 'remove') s.hidden.add(user);
-  return ask(s, s.sessions.get(OWNER), { ...frame, conv });
+  const isLeaving = frame.t === 'remove' && s.chance(0.5);
+  return ask(s, s.sessions.get(isLeaving ? user : OWNER), { ...frame, conv });
 }
 
 /** Has the owner stop the user from posting for a while. What she writes meanwhile must fail, and go out on a retry. */

@@ -1,5 +1,7 @@
 // What the user does in a tab, at any moment: also offline, and in the middle of requests.
 
+import { unsentKey } from '../../static/js/state/outbox.mjs';
+import { ownReactions } from '../../static/js/state/reactions.mjs';
 import { SECTIONS, toggleSection } from '../../static/js/state/sections.mjs';
 import { anyConv, anyoneElse, anyRow, EMOJI, withEvent } from './picks.mjs';
 import { ME } from './scenario.mjs';
@@ -23,6 +25,7 @@ export function write(s) {
 
   const item = anyRow(s);
   const target = { ref: item?.id, thread: item?.root };
+  const [reaction] = item ? EMOJI.flatMap((emoji) => ownReactions(item, ME, emoji)).filter((id) => !unsentKey(id)) : [];
   const text = s.newWord();
   const fields = s.pick([
     { text },
@@ -30,6 +33,7 @@ export function write(s) {
     client.thread && { text, ref: client.thread.id, inThread: true },
     item && { text, ...target },
     item && { kind: 'reaction', text: s.pick(EMOJI), ...target },
+    reaction && { kind: 'delete', ref: reaction, thread: item.root ?? item.id },
     item?.event.from === ME && { kind: 'edit', text, ...target },
     item?.event.from === ME && !item.root && { kind: 'delete', ...target },
   ].filter(Boolean));
@@ -134,6 +138,8 @@ async function reload(s) {
   Object.assign(s.network, { delay: s.pick([2, 20, 150]), listed: s.pick([1, 2, Infinity, Infinity]) });
   await s.reload();
   s.tab.open(conv);
+  if (s.chance(0.6)) s.tab.client.activity.show({});
+  s.tab.draw();
   return `${s.network.delay} ${s.network.listed}`;
 }
 
