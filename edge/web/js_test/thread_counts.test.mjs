@@ -155,3 +155,10 @@ test('a thread counts in Activity once the mention that stood in for it is read'
     assert.equal(t.client.activity.unread.count, 1);
   }
 });
+
+test('a reply in the room doesn’t replace a summary’s last reply from the same millisecond', async () => {
+  const t = await open(`${US}:5`);
+  const events = [event(US, 3, 30, { replies: 2 }), reply(US, 4, 40, { in_thread: false })];
+  await page(t, events, { replies: 2, last_reply: previewOf(reply(US, 5, 40)) });
+  assert.equal(conversationItems(t.client, t.conv)[0].summary.last.id, `${US}/5`);
+});

@@ -191,6 +191,16 @@ export function mayFollow(id, other) {
 }
 
 /**
+ * Reports whether a reply is known to be the last one of a summary, or later.
+ * @param {{id: string, ts: number}} reply
+ * @param {Summary | undefined} summary
+ */
+function isLatest({ id, ts }, summary) {
+  const last = summary?.last;
+  return !last || ts > last.ts || (ts === last.ts && !mayFollow(last.id, id));
+}
+
+/**
  * @param {ChatEvent} root
  * @param {ChatEvent} event
  */
@@ -204,9 +214,7 @@ function addReply(root, event) {
 
   if (root.came?.has(id)) return;
   (root.came ??= new Set()).add(id);
-  const last = root.summary?.last;
-  const isLast = !last || ts > last.ts || (ts === last.ts && !mayFollow(last.id, id));
-  if (isLast) root.summary = withReply(root.summary, { id, from, ts, text, mentions, warning });
+  if (isLatest({ id, ts }, root.summary)) root.summary = withReply(root.summary, { id, from, ts, text, mentions, warning });
   else root.isInDoubt = true; // its author's place among the participants
 }
 
@@ -241,7 +249,8 @@ export function roomItems(items, isComplete, hasStart = false) {
     } else if (root && !item.deleted && !isFailed) {
       const isUncounted = hasAllReplies(root) || Boolean(event.unsent);
       const reply = { id, from: event.from, ts, text, mentions, files, warning, isInRoom: !event.in_thread };
-      if (isUncounted || ts >= (root.summary?.last?.ts ?? 0)) root.summary = withReply(root.summary, reply);
+      const isLast = root.summary !== root.event.summary || isLatest(reply, root.summary); // held replies are in order
+      if (isUncounted || isLast) root.summary = withReply(root.summary, reply);
       if (isUncounted) root.replies++;
     } else if (!root && hasStart && event.in_thread && !item.deleted && !isFailed) {
       shown.push(item);
