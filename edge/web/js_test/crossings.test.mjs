@@ -78,3 +78,14 @@ test('an unread count outlasts an older one from a slow list', async () => {
   await t.socket.answer('list', { t: 'conversations', conversations: [older] });
   assert.equal(t.conv.counter.total.messages, 2);
 });
+
+test('the pins of the open room are listed again when the user is added back', async () => {
+  const t = await Tab.start({ conversations: [room()] });
+  t.client.select(CONV);
+  await settle();
+  await t.socket.answer('pins', { t: 'page', conv: CONV, events: [event(US, 3, 30)] });
+  await t.socket.frame({ t: 'error', code: 'not_found', conv: CONV });
+  await t.socket.frame(room({ head: `${US}:9` }));
+  await t.socket.answer('pins', { t: 'page', conv: CONV, events: [] });
+  assert.deepEqual(t.conv.pins, []);
+});

@@ -162,3 +162,12 @@ test('a reply in the room doesn’t replace a summary’s last reply from the sa
   await page(t, events, { replies: 2, last_reply: previewOf(reply(US, 5, 40)) });
   assert.equal(conversationItems(t.client, t.conv)[0].summary.last.id, `${US}/5`);
 });
+
+test('a reply that is read in the room while it is counted isn’t unread', async () => {
+  const t = await start(`${US}:4`);
+  const last = reply(US, 4, 40, { in_thread: false });
+  await t.socket.frame({ t: 'mark', conv: CONV, from: 'alice', upto: `${US}:4` });
+  await list(t, followed(1, last, { unread_in_room: 1 }));
+  await serve(t, followed(0, last));
+  assert.equal(unreadOf(t), 0);
+});

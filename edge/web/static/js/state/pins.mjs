@@ -13,9 +13,11 @@ export class Pins {
       const c = client.get(client.open);
       if (c) this.load(c);
     });
-    client.onFrame('gap', (_, c) => {
-      if (c && c.id === client.open) this.load(c);
-    });
+    for (const type of ['gap', 'conversation']) {
+      client.onFrame(type, (_, c) => {
+        if (c && c.id === client.open) this.load(c);
+      });
+    }
     client.onFrame('event', ({ kind, ref }, c) => {
       if (!c || c.id !== client.open) return; // it is asked when it is opened
       if (kind === 'pin' || kind === 'unpin' || ((kind === 'edit' || kind === 'delete') && this.has(c, ref))) this.load(c);

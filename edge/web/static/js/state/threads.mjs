@@ -416,7 +416,10 @@ export class Threads {
     mark.mayBeInRoom = mark.awaitsRoom && !(last && covers(c.read, last.id));
 
     const own = crossed.filter((event) => rootOf(event) === root || (event.kind === 'delete' && !event.thread));
-    if (!mark.catchUp(own, this.#client.me)) this.sync(c, root);
+    const roomMark = this.#roomMarks.get(c);
+    const mayMissRoomMark = mark.awaitsRoom && roomMark !== mark.roomMark;
+    mark.roomMark = roomMark;
+    if (!mark.catchUp(own, this.#client.me) || mayMissRoomMark) this.sync(c, root);
   }
 
   /**
