@@ -49,8 +49,6 @@ async function reloadOffline(s) {
   const { info: { id: conv } } = await enterRoom(s);
   await s.world.until(s.tab.toEnd(false));
   await s.check();
-  const names = ({ profiles }) => [...s.sessions.keys()].map((user) => profiles.known.get(user)?.name ?? '');
-  const before = names(s.tab.client);
 
   s.setOnline(false);
   await s.reload();
@@ -62,7 +60,9 @@ async function reloadOffline(s) {
   tab.open(conv);
   await s.world.pass(100);
   s.expect('stored room', tab.c.log.loaded, true);
-  if (s.tabs.length === 1) s.expect('stored names', names(tab.client), before);
+  for (const [user, name] of tab.client.store.get(`profiles.${ME}/`) ?? []) {
+    s.expect('stored name', tab.client.profiles.name(user), name || user);
+  }
   s.report(checkScreen(tab, s.account.rooms.get(conv)));
   s.setOnline(true);
 }
