@@ -89,3 +89,10 @@ test('the pins of the open room are listed again when the user is added back', a
   await t.socket.answer('pins', { t: 'page', conv: CONV, events: [] });
   assert.deepEqual(t.conv.pins, []);
 });
+
+test('an @here that is newer than the stored messages still counts after they are counted again', () => {
+  const c = new Conversation(room({ read: `${US}:2` }));
+  c.counter.hail({ ...event(US, 4, 40), isHailed: true }, c.read);
+  c.countFrom([event(US, 3, 30)], 'alice');
+  assert.equal(c.counter.total.mentions, 1);
+});

@@ -54,7 +54,7 @@ export class Unread {
     Object.assign(this, { messages: 0, mentions: 0, more: false, isExact: true, upto: new Map(read), counted: read });
     this.news.clear();
     const ids = new Set(events.map(idOf));
-    for (const id of this.hails.keys()) if (!ids.has(id)) this.hails.delete(id);
+    for (const [id, hail] of this.hails) if (!ids.has(id) && Cursor.has(upto, hail)) this.hails.delete(id);
     this.hidden = { replies: 0, mentions: 0 };
     for (const event of events) if (event.kind !== 'edit') this.add(event, me, read);
     Object.assign(this, { upto: new Map(upto), followed: new Map(upto), isCut: false });
