@@ -171,11 +171,13 @@ export class Tab {
   async jumpTo(id) {
     const { c } = this;
     c.reading.keepUnread();
-    const { outcome, event } = await this.#whileJumping(this.client.pages.locate(c, id));
+    const { outcome, event } = await this.#whileJumping(this.client.pages.locate(c, id).then((result) => {
+      if (this.c === c && result.outcome === 'held') this.top = result.event;
+      return result;
+    }));
     if (this.#isClosed || this.c !== c) return;
 
     this.jumps.push({ conv: c.id, id, outcome });
-    if (outcome === 'held') this.top = event;
     if (outcome === 'reply') this.openThread(rootOf(event), idOf(event));
     this.draw();
   }
@@ -183,8 +185,9 @@ export class Tab {
   async toEnd(skipsUnread) {
     const { c } = this;
     if (skipsUnread) this.passed.push({ conv: c.id, from: this.onScreen[0]?.event });
-    await this.#whileJumping(this.client.pages.toEnd(c, { skipsUnread }));
-    if (this.c === c) this.top = null;
+    await this.#whileJumping(this.client.pages.toEnd(c, { skipsUnread }).then(() => {
+      if (this.c === c) this.top = null;
+    }));
     this.#changed();
   }
 
