@@ -159,6 +159,7 @@ export const USER = {
   showActivity: [1, (s) => {
     const filter = s.pick([{}, {}, { unread: true }, { kind: s.pick(['mention', 'reply', 'reaction']) }, null]);
     s.tab.client.activity.show(filter);
+    s.expect('filter of activity', s.tab.client.activity.shown?.filter ?? null, filter);
     s.tab.draw();
     return JSON.stringify(filter);
   }],
