@@ -239,6 +239,13 @@ $(RELEASED:%=$(TOOLS)/parley-%): $(TOOLS)/parley-%:
 check-web: ## test the web client's accessibility, speed, offline use and three-region scenario
 	$(SLOW) check-web
 
+# DRAW=7 draws other mutants.
+DRAW ?=
+
+.PHONY: check-web-mutants
+check-web-mutants: ## change random statements of the web client's state code, and count how many its tests notice (15 minutes)
+	GOGC=400 .ci/in-memory $(SLOW) check-web-mutants -timeout 60m -parallel 2 $(if $(DRAW),-draw $(DRAW))
+
 .PHONY: check-engines
 check-engines: ## test the core of the web client in Chromium, Firefox and WebKit (2 minutes)
 	$(SLOW) check-engines

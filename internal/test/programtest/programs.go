@@ -64,7 +64,7 @@ var Programs = []Program{
 	{Name: "gcc", Debian: "gcc", Only: "gate"}, // for the race detector
 	{Name: "stdio.h", Glob: "/usr/include/stdio.h", Debian: "libc6-dev", Only: "gate"},
 	{Name: "protoc", Debian: "protobuf-compiler", Only: "gate"},
-	{Name: "eslint-modules", NPM: ".ci/js", Only: "gate js"},
+	{Name: "eslint-modules", NPM: ".ci/js", Only: "gate js check-web-mutants"},
 
 	{Name: "fcm-modules", NPM: "region/notify/examples/fcm", Only: "check-notifications"},
 
