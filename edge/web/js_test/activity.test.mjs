@@ -204,3 +204,9 @@ test('a list that an edit has overtaken is requested again', async () => {
   await t.socket.answer('activity', page([]));
   assert.equal(t.client.activity.unread.count, 0);
 });
+
+test('only the user’s own join causes a request', async () => {
+  const t = await start([item('mention', mention(2))]);
+  assert.equal(await asksAfter(t, event(US, 4, 4, { kind: 'join', text: 'carol' })), false);
+  assert.equal(await asksAfter(t, event(US, 5, 5, { kind: 'join', text: 'dan alice' })), true);
+});

@@ -225,6 +225,7 @@ export class Activity {
     }
     if (kind === 'delete' && c?.counter.missesEdit) this.#refreshIn(SOON); // an earlier text is back
     if (kind === 'delete') this.#unsure.delete(`${conv} ${ref}`);
+    if (kind === 'join' && text?.split(' ').includes(me)) this.#refreshIn(SOON); // an earlier @room no longer counts
     if (from === me) return;
     const spread = SOON + this.#random() * Math.min(RETRY, (c?.count ?? 0) * PER_MEMBER);
     if (kind === 'message' || kind === 'edit') {
