@@ -121,6 +121,18 @@ test('late messages behind an unavailable one are shown and kept current, but no
   assert.deepEqual(shown(), [`${EU}/2`, id(3), id(4)]);
 });
 
+test('a late message behind an unavailable one counts its new replies', async () => {
+  const head = `${EU}:1,${US}:4`;
+  const t = await Tab.start({ conversations: [conversation({ kind: 'room', head, read: head })], heartbeat_ms: 1e9 });
+  t.client.select(CONV);
+  await answer(t, 'history', pageOf([4], CUT));
+  t.client.pages.load(t.conv);
+  await answer(t, 'history', page([event(EU, 1, 1, { replies: 3 })]));
+
+  await t.socket.frame(message(5, { ref: `${EU}/1`, in_thread: true }));
+  assert.equal(itemsOf(t.conv.unexpired, String)[0].replies, 4);
+});
+
 test('a thread’s incomplete count doesn’t replace its summary', async () => {
   const t = await open(1);
   await answer(t, 'history', page([message(1, { replies: 5, isInDoubt: true })]));

@@ -210,6 +210,11 @@ export class Log {
     return this.events.concat(this.changes);
   }
 
+  /** The events held, and those that are shown beyond unavailable ones. */
+  get withLocal() {
+    return this.local.events.length > 0 ? this.local.events.concat(this.events) : this.events;
+  }
+
   /** Reports whether an event counts toward the size, as it does toward the limit of a page. */
   counts(event) {
     return !isAside(event) && !(this.isSparse && isChange(event));

@@ -134,10 +134,10 @@ export function replaceSummary(root, { replies = 0, participants = [], last_repl
 /**
  * Adjusts the summaries for an event that arrives after their pages, and returns the first messages of the threads that
  * it may have changed. It is idempotent.
- * @param {{events: ChatEvent[], changes: ChatEvent[]}} log
+ * @param {{withLocal: ChatEvent[], changes: ChatEvent[]}} log
  * @param {ChatEvent} event
  */
-export function countReply({ events, changes }, event) {
+export function countReply({ withLocal: events, changes }, event) {
   const { kind, ref, text, mentions, warning } = event;
   if (!ref) return [];
   if (kind === 'delete') return countDeletion(events.concat(changes), ref, event.thread);

@@ -252,7 +252,7 @@ export class Threads {
    * @param {Conversation} c
    * @param {ChatEvent[]} [roots]
    */
-  settleDoubts(c, roots = c.log.events) {
+  settleDoubts(c, roots = c.log.withLocal) {
     if (c.id === this.#client.open) for (const root of roots) if (needsSummary(root)) this.sync(c, idOf(root));
   }
 
@@ -291,13 +291,13 @@ export class Threads {
         if (Cursor.covers(read, mark.read)) mark.isUnsent = false;
         this.#take(c, thread, crossed);
 
-        const first = log.events.find((event) => event.isInDoubt && idOf(event) === root);
+        const first = log.withLocal.find((event) => event.isInDoubt && idOf(event) === root);
         if (!first) return;
         if (thread.incomplete) { // the summary stays in doubt, rather than lose its old replies
           client.after(() => this.sync(c, root), RETRY_AFTER);
           return;
         }
-        replaceSummary(first, thread, log.events);
+        replaceSummary(first, thread, log.withLocal);
         for (const event of crossed) if (rootOf(event) === root || event.kind === 'delete') this.summarize(c, event);
       });
     } catch (error) {
