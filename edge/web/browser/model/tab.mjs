@@ -31,7 +31,8 @@ export class Tab {
   passed = [];
   /** A hidden tab is drawn, but nobody reads it. */
   isHidden = false;
-  #jumping = 0;
+  /** The conversation of each jump that hasn't ended. */
+  #jumping = [];
   #isDue = false;
   #isClosed = false;
   /** What `screenOf` returned when the tab was last drawn. */
@@ -192,8 +193,9 @@ export class Tab {
   }
 
   #whileJumping(promise) {
-    this.#jumping++;
-    return promise.finally(() => { this.#jumping--; });
+    const { c } = this;
+    this.#jumping.push(c);
+    return promise.finally(() => this.#jumping.splice(this.#jumping.indexOf(c), 1));
   }
 
   #changed() {
@@ -241,12 +243,13 @@ export class Tab {
 
   #drawConversation() {
     const { client, c } = this;
+    const isJumping = this.#jumping.includes(c);
     c.blockedJump?.retryMissing();
     client.pins.retryMissing(c);
-    if (!this.top && !this.#jumping) client.trim(c);
+    if (!this.top && !isJumping) client.trim(c);
     this.items = conversationItems(client, c);
     this.#drawThread();
-    if (!c.log.loaded || this.#jumping) return;
+    if (!c.log.loaded || isJumping) return;
 
     if (this.top === 'new') {
       this.top = this.items.find(({ event }) => !event.unsent && !c.reading.has(event))?.event ?? null;
