@@ -152,7 +152,9 @@ func loggerFromEnvironment(t testing.TB) *slog.Logger {
 		return slog.New(slog.DiscardHandler)
 	}
 	var level slog.Level
-	require.NoError(t, level.UnmarshalText([]byte(name)), "WORLD_LOG: want debug, info, warn or error")
+	if err := level.UnmarshalText([]byte(name)); err != nil { // require would take a lock, which changes a replay
+		t.Fatalf("WORLD_LOG: %v: want debug, info, warn or error", err)
+	}
 	return slog.New(replay.Handler(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level})))
 }
 
