@@ -40,6 +40,9 @@ var ErrInvalidURL = errors.New("want a URL such as " + DefaultURL)
 // ErrReadOnly is returned if a request needs full access, and the credential is read-only.
 var ErrReadOnly = errors.New(readOnlyCredential)
 
+// errUnknownRoute is returned if the node runs a release without the route.
+var errUnknownRoute = errors.New("does not support this command (404 Not Found)")
+
 // requestTimeout limits requests whose duration does not depend on the amount of data.
 const requestTimeout = time.Minute
 
@@ -146,8 +149,8 @@ func (c *Client) explain(r route, response *http.Response, message string) error
 		if r.path == wanRoute.path {
 			return fmt.Errorf("%s is not a parley dev node: set --admin to its client port plus 1000", c.URL)
 		}
-		return fmt.Errorf("%s does not support this command (404 Not Found): "+
-			"set --admin to the admin.listen address of a node that runs this version", c.URL)
+		return fmt.Errorf("%s %w: set --admin to the admin.listen address of a node that runs this version",
+			c.URL, errUnknownRoute)
 	case readOnlyCredential:
 		return ErrReadOnly
 	case "404 not found", "Client sent an HTTP request to an HTTPS server.": // from package web, and with edge.tls

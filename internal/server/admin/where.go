@@ -49,7 +49,7 @@ func (req PlacesRequest) subject() (inventory.Subject, error) {
 // has no database.
 func (c *Client) Partitions(ctx context.Context, user string) (inventory.Partitions, error) {
 	result, err := call[inventory.Partitions](ctx, c, partitionsRoute, userRequest{user})
-	if err != nil { // the node may run 1.2.0 or earlier
+	if errors.Is(err, errUnknownRoute) { // 1.2.0 or earlier
 		result.Partitions, err = call[[]inventory.Partition](ctx, c, databaseRowsRoute, userRequest{user})
 	}
 	return result, err
