@@ -39,6 +39,13 @@ type Adoption struct {
 // Adopt makes the node's database that of the commit log, in place of any other. With isDryRun, it changes nothing. It
 // fails if another region is writing there, and may wait to find that out. It must be called after Follow.
 func (s *Store) Adopt(ctx context.Context, isDryRun bool) (Adoption, error) {
+	if isDryRun { // read-only credentials may start it, and it reads the whole log
+		if !s.isPreviewing.CompareAndSwap(false, true) {
+			return Adoption{}, errors.New("this node is already checking the database: try again in a minute")
+		}
+		defer s.isPreviewing.Store(false)
+	}
+
 	c := s.claims.Load()
 	m, err := c.awaitSilence(ctx)
 	if err != nil || m == nil {

@@ -97,6 +97,8 @@ type Store struct {
 	writers atomic.Pointer[[]*writer] // by shard; nil before Follow
 	// claims is nil before Follow. Until then the store has no log, and checks no claims.
 	claims atomic.Pointer[claimChecker]
+	// isPreviewing is set during a dry run of Adopt.
+	isPreviewing atomic.Bool
 
 	ctx     context.Context // ends with the store
 	cancel  context.CancelFunc

@@ -3,9 +3,13 @@ package admin
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/parley-chat/parley/region/store"
 )
+
+// adoptTimeout allows for the node's waiting and counting, which together take up to a minute.
+const adoptTimeout = time.Minute + requestTimeout
 
 var adoptDatabaseRoute = route{
 	"/adopt-database",
@@ -21,7 +25,9 @@ type AdoptDatabaseRequest struct {
 
 // AdoptDatabase makes the node's database that of the region's commit log, and returns what the database lacks.
 func (c *Client) AdoptDatabase(ctx context.Context, req AdoptDatabaseRequest) (store.Adoption, error) {
-	return call[store.Adoption](ctx, c, adoptDatabaseRoute, req)
+	ctx, cancel := context.WithTimeout(ctx, adoptTimeout)
+	defer cancel()
+	return callWithoutTimeout[store.Adoption](ctx, c, adoptDatabaseRoute, req)
 }
 
 func (b *Backend) adoptDatabase(ctx context.Context, req AdoptDatabaseRequest) (store.Adoption, error) {

@@ -307,6 +307,27 @@ func TestChangeToAnEmptyDatabaseTakesACommandThatSaysWhatIsMissing(t *testing.T)
 	})
 }
 
+func TestNodeChecksADatabaseForOneOperatorAtATime(t *testing.T) {
+	withInstallation(t, worldtest.Config{}, func(t *testing.T, x *installation) {
+		other := x.server.Copy(t, x.database)
+		x.query(other, "UPDATE claims SET id = 'other', log = 'aa.other'")
+		x.switchTo(other) // the check has to wait for the silence of that log
+
+		results := make(chan error)
+		for range 2 {
+			go func() {
+				_, err := x.adopt(false)
+				results <- err
+			}()
+		}
+		require.ErrorContains(t, <-results, "already checking the database")
+		require.NoError(t, <-results)
+
+		_, err := x.adopt(false)
+		require.NoError(t, err)
+	})
+}
+
 func TestDatabaseThatIsReplacedBehindItsURLGetsNoWrite(t *testing.T) {
 	withInstallation(t, worldtest.Config{}, func(t *testing.T, x *installation) {
 		own := x.server.Copy(t, x.database)
