@@ -51,6 +51,8 @@ export class Network {
   statuses = [];
   /** The frames that the tabs have sent, except for pings. */
   sent = [];
+  /** How many marks with the settings of a direct conversation the nodes have sent. */
+  settingsMarks = 0;
   /** When a frame other than a ping or its response last reached the network or a tab. */
   usedAt = 0;
   /** When the last refused request is due again. */
@@ -195,6 +197,7 @@ class Socket {
     const frame = JSON.parse(data || '{}');
     const request = (frame.re && this.#requests.get(frame.re)) || {};
     this.#requests.delete(frame.re);
+    if (frame.dm_settings) network.settingsMarks += 1;
 
     if (request.t === 'ping') this.#cross(() => this.onmessage?.({ data }));
     else if (READS.has(request.t) || request.t === 'send') {

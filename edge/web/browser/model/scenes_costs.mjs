@@ -49,11 +49,13 @@ const STEPS = {
 /** Runs a step, checks the tabs, and compares their requests with the step's budget. */
 async function spend(s, name) {
   const sentBefore = s.network.sent.length;
+  const marksBefore = s.network.settingsMarks;
   const activity = s.account.unreadActivity.length > 0 ? SOME : 0; // any read mark may change it
   await s.run(name, STEPS[name] ?? { ...OTHERS, ...USER }[name][1]);
   await s.check();
 
-  const budget = { ...ALWAYS, activity, ...BUDGETS[name] };
+  const blocks = s.network.settingsMarks - marksBefore; // such a mark doesn't say whether it is a change
+  const budget = { ...ALWAYS, activity: blocks > 0 ? SOME : activity, blocks, ...BUDGETS[name] };
   const types = s.network.sent.slice(sentBefore).map(({ t }) => t);
   for (const type of new Set(types)) {
     const count = types.filter((other) => other === type).length;
