@@ -207,7 +207,7 @@ func (r *run) repair() {
 	r.faults.isNarrow = false
 	for _, region := range r.world.Regions {
 		r.correctClocks(region)
-		if region.Configure != nil {
+		if hasWrongDatabase(region) {
 			region.Configure = nil
 			region.Stop()
 		}
@@ -246,10 +246,13 @@ func (r *run) repairAll() {
 
 // isWhole reports whether all of a region's nodes run, with the right time and their database.
 func (r *run) isWhole(region *worldtest.Region) bool {
-	return region.Configure == nil && !slices.ContainsFunc(region.Nodes, func(n *worldtest.Node) bool {
+	return !hasWrongDatabase(region) && !slices.ContainsFunc(region.Nodes, func(n *worldtest.Node) bool {
 		return !n.IsRunning() || r.faults.clocks[n] != 0
 	})
 }
+
+// hasWrongDatabase reports whether the step "wrong-database" has changed a region's configuration.
+func hasWrongDatabase(region *worldtest.Region) bool { return region.Configure != nil }
 
 var errFaulty = errors.New("a fault is still there")
 

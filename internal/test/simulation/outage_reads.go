@@ -17,7 +17,7 @@ func (r *run) checkReadable(ctx context.Context, s *session, name string, replic
 		all = append(all, s.violation(autonomous, what, "reads %s: %s", name, fmt.Sprintf(format, args...)))
 	}
 	mayHaveLosses := len(r.recoveries) > 0 || r.hasArisen(stakeLost) || r.hasArisen(stakeRolledBack)
-	onlyUntrimmed := r.databases.isAnyDown() || mayHaveLosses
+	onlyUntrimmed := r.databases.isAnyDown() || slices.ContainsFunc(r.world.Regions, hasWrongDatabase) || mayHaveLosses
 	recent := recentMessages(replica, onlyUntrimmed)
 
 	for _, isCurrent := range []bool{false, true} {
