@@ -11,7 +11,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -99,7 +98,8 @@ func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.Use
 			case !copied.Covers(heads[conv]):
 				left.pending++
 			default:
-				if err := dropReplica(ctx, sh, conv, u.GetHome(), copied); err != nil {
+				drop := &logpb.DropReplica{Conv: conv[:], HistoryRegion: u.GetHome(), Upto: logpb.FromCursor(copied)}
+				if err := sh.DropReplica(ctx, drop); err != nil {
 					return err
 				}
 			}
@@ -114,28 +114,9 @@ func unneededReplicas(ctx context.Context, sh shard.Shard, user string) (map[eve
 	views, err := sh.StoredConversations(ctx, user)
 	heads := make(map[event.Conv]event.Cursor)
 	for _, v := range views {
-		if !v.NeedsReplica && !v.HistoryStart.Covers(v.Head) {
+		if !v.NeedsReplica && v.HasEvents() {
 			heads[v.ID] = v.Head
 		}
 	}
 	return heads, err
-}
-
-// dropReplica removes the events of a conversation from a shard, up to a cursor. historyRegion has these events.
-func dropReplica(ctx context.Context, sh shard.Shard, conv event.Conv, historyRegion string, upto event.Cursor) error {
-	for len(upto) > 0 {
-		drop := &logpb.DropReplica{Conv: conv[:], HistoryRegion: historyRegion, Upto: logpb.FromCursor(upto)}
-		result, err := sh.AppendSync(ctx, &logpb.Command{DropReplica: drop})
-		switch {
-		case err != nil:
-			return err
-		case result.Refusal != nil && result.Refusal.Code == state.Conflict:
-			return nil // a user whose home is here has joined meanwhile
-		case result.Refusal != nil:
-			return result.Refusal
-		case result.Progress == 0:
-			return nil
-		}
-	}
-	return nil
 }

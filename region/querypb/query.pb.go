@@ -30,6 +30,7 @@ const (
 	InventoryQuery_CONVERSATIONS InventoryQuery_Part = 0
 	InventoryQuery_INVITATIONS   InventoryQuery_Part = 1
 	InventoryQuery_USERS         InventoryQuery_Part = 2
+	InventoryQuery_UNNEEDED      InventoryQuery_Part = 3 // the conversations that have no member here, are pinned to another zone, or have a grace period
 )
 
 // Enum value maps for InventoryQuery_Part.
@@ -38,11 +39,13 @@ var (
 		0: "CONVERSATIONS",
 		1: "INVITATIONS",
 		2: "USERS",
+		3: "UNNEEDED",
 	}
 	InventoryQuery_Part_value = map[string]int32{
 		"CONVERSATIONS": 0,
 		"INVITATIONS":   1,
 		"USERS":         2,
+		"UNNEEDED":      3,
 	}
 )
 
@@ -1247,6 +1250,7 @@ type InventoryQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          InventoryQuery_Part    `protobuf:"varint,1,opt,name=part,proto3,enum=parley.query.v1.InventoryQuery_Part" json:"part,omitempty"`
 	Remaining     []string               `protobuf:"bytes,2,rep,name=remaining,proto3" json:"remaining,omitempty"` // with USERS: leave out those whose home is one of these regions
+	Zones         []string               `protobuf:"bytes,4600,rep,name=zones,proto3" json:"zones,omitempty"`      // with UNNEEDED: those that the region holds
 	Start         []byte                 `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`         // as in Inventory.next; empty for the first page
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1296,6 +1300,13 @@ func (x *InventoryQuery) GetRemaining() []string {
 	return nil
 }
 
+func (x *InventoryQuery) GetZones() []string {
+	if x != nil {
+		return x.Zones
+	}
+	return nil
+}
+
 func (x *InventoryQuery) GetStart() []byte {
 	if x != nil {
 		return x.Start
@@ -1305,13 +1316,14 @@ func (x *InventoryQuery) GetStart() []byte {
 
 // Inventory is the answer to an InventoryQuery.
 type Inventory struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conversations []*View                `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"` // the replicas that lack events or content: id, history_region and missing_row
-	Lost          []*LostCount           `protobuf:"bytes,2,rep,name=lost,proto3" json:"lost,omitempty"`
-	Invitations   []*logpb.Invitation    `protobuf:"bytes,3,rep,name=invitations,proto3" json:"invitations,omitempty"`
-	Users         []*logpb.UserHome      `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`
-	Pinned        []*PinnedMember        `protobuf:"bytes,5,rep,name=pinned,proto3" json:"pinned,omitempty"`
-	Next          []byte                 `protobuf:"bytes,6,opt,name=next,proto3" json:"next,omitempty"` // the start of the next page; empty at the end
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The replicas that lack events or content, with id, history_region and missing_row. Or else the UNNEEDED ones.
+	Conversations []*View             `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"`
+	Lost          []*LostCount        `protobuf:"bytes,2,rep,name=lost,proto3" json:"lost,omitempty"`
+	Invitations   []*logpb.Invitation `protobuf:"bytes,3,rep,name=invitations,proto3" json:"invitations,omitempty"`
+	Users         []*logpb.UserHome   `protobuf:"bytes,4,rep,name=users,proto3" json:"users,omitempty"`
+	Pinned        []*PinnedMember     `protobuf:"bytes,5,rep,name=pinned,proto3" json:"pinned,omitempty"`
+	Next          []byte              `protobuf:"bytes,6,opt,name=next,proto3" json:"next,omitempty"` // the start of the next page; empty at the end
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3672,6 +3684,7 @@ type View struct {
 	BackfillProblem string                 `protobuf:"bytes,4202,opt,name=backfill_problem,json=backfillProblem,proto3" json:"backfill_problem,omitempty"`
 	MissingRow      uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"`
 	DroppedRow      uint64                 `protobuf:"varint,4101,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"`
+	Grace           *logpb.Grace           `protobuf:"bytes,4600,opt,name=grace,proto3" json:"grace,omitempty"`
 	NeedsReplica    bool                   `protobuf:"varint,16,opt,name=needs_replica,json=needsReplica,proto3" json:"needs_replica,omitempty"`
 	IsKept          bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`
 	Role            string                 `protobuf:"bytes,60,opt,name=role,proto3" json:"role,omitempty"`      // of the user on whose behalf it is read
@@ -3876,6 +3889,13 @@ func (x *View) GetDroppedRow() uint64 {
 		return x.DroppedRow
 	}
 	return 0
+}
+
+func (x *View) GetGrace() *logpb.Grace {
+	if x != nil {
+		return x.Grace
+	}
+	return nil
 }
 
 func (x *View) GetNeedsReplica() bool {
@@ -4188,15 +4208,17 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04best\x18\x04 \x01(\bR\x04best\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\fR\x05after\x12\x14\n" +
 	"\x05limit\x18\x06 \x01(\rR\x05limit\x12$\n" +
-	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xb5\x01\n" +
+	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xda\x01\n" +
 	"\x0eInventoryQuery\x128\n" +
 	"\x04part\x18\x01 \x01(\x0e2$.parley.query.v1.InventoryQuery.PartR\x04part\x12\x1c\n" +
-	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x14\n" +
-	"\x05start\x18\x04 \x01(\fR\x05start\"5\n" +
+	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x15\n" +
+	"\x05zones\x18\xf8# \x03(\tR\x05zones\x12\x14\n" +
+	"\x05start\x18\x04 \x01(\fR\x05start\"C\n" +
 	"\x04Part\x12\x11\n" +
 	"\rCONVERSATIONS\x10\x00\x12\x0f\n" +
 	"\vINVITATIONS\x10\x01\x12\t\n" +
-	"\x05USERS\x10\x02\"\xaf\x02\n" +
+	"\x05USERS\x10\x02\x12\f\n" +
+	"\bUNNEEDED\x10\x03\"\xaf\x02\n" +
 	"\tInventory\x12;\n" +
 	"\rconversations\x18\x01 \x03(\v2\x15.parley.query.v1.ViewR\rconversations\x12.\n" +
 	"\x04lost\x18\x02 \x03(\v2\x1a.parley.query.v1.LostCountR\x04lost\x12;\n" +
@@ -4412,7 +4434,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xee\t\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x9b\n" +
+	"\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4440,7 +4463,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\vmissing_row\x18\x84  \x01(\x04R\n" +
 	"missingRow\x12 \n" +
 	"\vdropped_row\x18\x85  \x01(\x04R\n" +
-	"droppedRow\x12#\n" +
+	"droppedRow\x12+\n" +
+	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\x12#\n" +
 	"\rneeds_replica\x18\x10 \x01(\bR\fneedsReplica\x12\x18\n" +
 	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12\x12\n" +
 	"\x04role\x18< \x01(\tR\x04role\x12\x16\n" +
@@ -4563,7 +4587,8 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.ThreadMark)(nil),           // 77: parley.log.v1.ThreadMark
 	(*logpb.Placement)(nil),            // 78: parley.log.v1.Placement
 	(*logpb.KeysInUse)(nil),            // 79: parley.log.v1.KeysInUse
-	(*logpb.RoomSettings)(nil),         // 80: parley.log.v1.RoomSettings
+	(*logpb.Grace)(nil),                // 80: parley.log.v1.Grace
+	(*logpb.RoomSettings)(nil),         // 81: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	25,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -4669,15 +4694,16 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	56,  // 100: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
 	56,  // 101: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
 	51,  // 102: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	35,  // 103: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	80,  // 104: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	50,  // 105: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	36,  // 106: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	107, // [107:107] is the sub-list for method output_type
-	107, // [107:107] is the sub-list for method input_type
-	107, // [107:107] is the sub-list for extension type_name
-	107, // [107:107] is the sub-list for extension extendee
-	0,   // [0:107] is the sub-list for field type_name
+	80,  // 103: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
+	35,  // 104: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	81,  // 105: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	50,  // 106: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	36,  // 107: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	108, // [108:108] is the sub-list for method output_type
+	108, // [108:108] is the sub-list for method input_type
+	108, // [108:108] is the sub-list for extension type_name
+	108, // [108:108] is the sub-list for extension extendee
+	0,   // [0:108] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }

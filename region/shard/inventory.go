@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/querypb"
 )
 
-// Inventory returns a page of what the shard has, for the removal of a region.
+// Inventory returns a page of what the shard has, for the removal of a region or of its unneeded replicas.
 func (s Shard) Inventory(ctx context.Context, q *querypb.InventoryQuery) (*querypb.Inventory, error) {
 	return inventoryQuery.ask(ctx, s, q)
 }
@@ -54,6 +54,10 @@ func readInventory(l leader, q *querypb.InventoryQuery) (page *querypb.Inventory
 				page.Pinned = append(page.Pinned, member)
 			}
 		})
+	case querypb.InventoryQuery_UNNEEDED:
+		var views []*state.View
+		page.Next, err = l.ScanUnneeded(q.GetZones(), q.GetStart(), func(v *state.View) { views = append(views, v) })
+		page.Conversations = querypb.FromViews(views)
 	default:
 		err = ErrUnsupported
 	}

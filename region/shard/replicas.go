@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
 )
@@ -22,6 +23,25 @@ var snapshotQuery = register(query[event.Conv, *logpb.ConversationSnapshot]{
 	encodeReply:   func(c *logpb.ConversationSnapshot) *reply { return &reply{ConversationSnapshot: c} },
 	decodeReply:   field((*reply).GetConversationSnapshot),
 })
+
+// DropReplica removes the events of a conversation up to drop.Upto, which its history region has, in several entries.
+// It stops without an error if the replica is needed again.
+func (s Shard) DropReplica(ctx context.Context, drop *logpb.DropReplica) error {
+	for len(drop.GetUpto()) > 0 {
+		result, err := s.AppendSync(ctx, &logpb.Command{DropReplica: drop})
+		switch {
+		case err != nil:
+			return err
+		case result.Refusal != nil && result.Refusal.Code == state.Conflict:
+			return nil // or the previous entry has ended the grace period
+		case result.Refusal != nil:
+			return result.Refusal
+		case result.Progress == 0:
+			return nil
+		}
+	}
+	return nil
+}
 
 // PendingBackfills returns at most limit conversations whose events below the history start are to be copied here.
 // Nodes of earlier releases send this query.

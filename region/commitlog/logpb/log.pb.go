@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66, 0}
 }
 
 type Event struct {
@@ -2410,6 +2410,7 @@ type Command struct {
 	SetKeysInUse        *KeysInUse             `protobuf:"bytes,1900,opt,name=set_keys_in_use,json=setKeysInUse,proto3" json:"set_keys_in_use,omitempty"`                 // from version 4 on, in shard 0: its revision must follow the stored one
 	SetPlacement        *Placement             `protobuf:"bytes,1100,opt,name=set_placement,json=setPlacement,proto3" json:"set_placement,omitempty"`                     // from version 4 on, in shard 0: its revision must follow that of the stored table
 	UsePartition        *Partition             `protobuf:"bytes,4500,opt,name=use_partition,json=usePartition,proto3" json:"use_partition,omitempty"`                     // from version 10 on, in shard 0
+	UpdateGrace         *GraceUpdate           `protobuf:"bytes,4600,opt,name=update_grace,json=updateGrace,proto3" json:"update_grace,omitempty"`                        // from version 10 on
 	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
 	unknownFields       protoimpl.UnknownFields
@@ -2967,6 +2968,13 @@ func (x *Command) GetSetPlacement() *Placement {
 func (x *Command) GetUsePartition() *Partition {
 	if x != nil {
 		return x.UsePartition
+	}
+	return nil
+}
+
+func (x *Command) GetUpdateGrace() *GraceUpdate {
+	if x != nil {
+		return x.UpdateGrace
 	}
 	return nil
 }
@@ -4209,6 +4217,7 @@ type DropReplica struct {
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
 	HistoryRegion string                 `protobuf:"bytes,2,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"` // the region that has them
 	Upto          []*Pos                 `protobuf:"bytes,3,rep,name=upto,proto3" json:"upto,omitempty"`
+	GraceSince    int64                  `protobuf:"varint,4600,opt,name=grace_since,json=graceSince,proto3" json:"grace_since,omitempty"` // from version 10 on: the Grace.since that held when that region confirmed; 0 for a move
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4264,6 +4273,135 @@ func (x *DropReplica) GetUpto() []*Pos {
 	return nil
 }
 
+func (x *DropReplica) GetGraceSince() int64 {
+	if x != nil {
+		return x.GraceSince
+	}
+	return 0
+}
+
+// Grace is the time for which a region keeps a replica that it no longer needs: see state/replica_grace.go.
+type Grace struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Since         int64                  `protobuf:"varint,1,opt,name=since,proto3" json:"since,omitempty"`                                        // Unix milliseconds
+	Period        int64                  `protobuf:"varint,2,opt,name=period,proto3" json:"period,omitempty"`                                      // milliseconds
+	IsOutsideZone bool                   `protobuf:"varint,3,opt,name=is_outside_zone,json=isOutsideZone,proto3" json:"is_outside_zone,omitempty"` // the region's configuration no longer allows the room, even if members are here
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Grace) Reset() {
+	*x = Grace{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Grace) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Grace) ProtoMessage() {}
+
+func (x *Grace) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Grace.ProtoReflect.Descriptor instead.
+func (*Grace) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *Grace) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Grace) GetPeriod() int64 {
+	if x != nil {
+		return x.Period
+	}
+	return 0
+}
+
+func (x *Grace) GetIsOutsideZone() bool {
+	if x != nil {
+		return x.IsOutsideZone
+	}
+	return false
+}
+
+// GraceUpdate starts, extends or ends the grace periods of some conversations.
+type GraceUpdate struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Convs         [][]byte               `protobuf:"bytes,1,rep,name=convs,proto3" json:"convs,omitempty"`
+	Period        int64                  `protobuf:"varint,2,opt,name=period,proto3" json:"period,omitempty"`                                      // as in Grace
+	IsOutsideZone bool                   `protobuf:"varint,3,opt,name=is_outside_zone,json=isOutsideZone,proto3" json:"is_outside_zone,omitempty"` // likewise
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GraceUpdate) Reset() {
+	*x = GraceUpdate{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GraceUpdate) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GraceUpdate) ProtoMessage() {}
+
+func (x *GraceUpdate) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GraceUpdate.ProtoReflect.Descriptor instead.
+func (*GraceUpdate) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *GraceUpdate) GetConvs() [][]byte {
+	if x != nil {
+		return x.Convs
+	}
+	return nil
+}
+
+func (x *GraceUpdate) GetPeriod() int64 {
+	if x != nil {
+		return x.Period
+	}
+	return 0
+}
+
+func (x *GraceUpdate) GetIsOutsideZone() bool {
+	if x != nil {
+		return x.IsOutsideZone
+	}
+	return false
+}
+
 // TrimContent removes text and data of events that the database has: those before a time, up to a row.
 type TrimContent struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4276,7 +4414,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4288,7 +4426,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4301,7 +4439,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -4343,7 +4481,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4355,7 +4493,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4368,7 +4506,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -4459,7 +4597,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4471,7 +4609,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4484,7 +4622,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *Import) GetConv() []byte {
@@ -4565,7 +4703,7 @@ type ImportedMessage struct {
 
 func (x *ImportedMessage) Reset() {
 	*x = ImportedMessage{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4577,7 +4715,7 @@ func (x *ImportedMessage) String() string {
 func (*ImportedMessage) ProtoMessage() {}
 
 func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4590,7 +4728,7 @@ func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMessage.ProtoReflect.Descriptor instead.
 func (*ImportedMessage) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *ImportedMessage) GetMessage() *Event {
@@ -4647,7 +4785,7 @@ type ImportEnd struct {
 
 func (x *ImportEnd) Reset() {
 	*x = ImportEnd{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4659,7 +4797,7 @@ func (x *ImportEnd) String() string {
 func (*ImportEnd) ProtoMessage() {}
 
 func (x *ImportEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4672,7 +4810,7 @@ func (x *ImportEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportEnd.ProtoReflect.Descriptor instead.
 func (*ImportEnd) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ImportEnd) GetTopic() string {
@@ -4711,7 +4849,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4723,7 +4861,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4736,7 +4874,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *UserHome) GetUser() string {
@@ -4811,7 +4949,7 @@ type Envelope struct {
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4823,7 +4961,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4836,7 +4974,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *Envelope) GetUser() string {
@@ -4970,7 +5108,7 @@ type Duplicate struct {
 
 func (x *Duplicate) Reset() {
 	*x = Duplicate{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4982,7 +5120,7 @@ func (x *Duplicate) String() string {
 func (*Duplicate) ProtoMessage() {}
 
 func (x *Duplicate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4995,7 +5133,7 @@ func (x *Duplicate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Duplicate.ProtoReflect.Descriptor instead.
 func (*Duplicate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *Duplicate) GetConv() []byte {
@@ -5043,7 +5181,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5055,7 +5193,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5068,7 +5206,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *Profile) GetUser() string {
@@ -5180,7 +5318,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5192,7 +5330,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5205,7 +5343,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *UserStatus) GetText() string {
@@ -5235,7 +5373,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5247,7 +5385,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5260,7 +5398,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -5318,7 +5456,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5330,7 +5468,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5343,7 +5481,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -5478,7 +5616,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5490,7 +5628,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5503,7 +5641,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5544,7 +5682,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5556,7 +5694,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5569,7 +5707,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5598,7 +5736,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5610,7 +5748,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5623,7 +5761,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5659,7 +5797,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5671,7 +5809,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5684,7 +5822,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5723,7 +5861,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5735,7 +5873,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5748,7 +5886,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5805,7 +5943,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5817,7 +5955,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5830,7 +5968,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -5879,7 +6017,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5891,7 +6029,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5904,7 +6042,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -6044,7 +6182,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6056,7 +6194,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6069,7 +6207,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Notice) GetUser() string {
@@ -6184,7 +6322,7 @@ type Shown struct {
 
 func (x *Shown) Reset() {
 	*x = Shown{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6196,7 +6334,7 @@ func (x *Shown) String() string {
 func (*Shown) ProtoMessage() {}
 
 func (x *Shown) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6209,7 +6347,7 @@ func (x *Shown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shown.ProtoReflect.Descriptor instead.
 func (*Shown) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Shown) GetMessage() *Pos {
@@ -6261,7 +6399,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6273,7 +6411,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6286,7 +6424,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -6344,7 +6482,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6356,7 +6494,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6369,7 +6507,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -6462,7 +6600,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6474,7 +6612,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6487,7 +6625,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -6530,7 +6668,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6542,7 +6680,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6555,7 +6693,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -6592,7 +6730,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6604,7 +6742,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6617,7 +6755,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6667,7 +6805,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6679,7 +6817,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6692,7 +6830,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6778,7 +6916,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6790,7 +6928,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6803,7 +6941,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6850,7 +6988,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6862,7 +7000,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6875,7 +7013,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -6945,7 +7083,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6957,7 +7095,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6970,7 +7108,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -7019,13 +7157,14 @@ type Conversation struct {
 	Horizon        *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"`                          // for the decisions below the history start; from version 6 on
 	DroppedRow     uint64                 `protobuf:"varint,3700,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"` // the row in which this region last dropped its replica; from version 7 on
 	MissingRow     uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"` // the last row in which an event arrived without its content; from version 8 on
+	Grace          *Grace                 `protobuf:"bytes,4600,opt,name=grace,proto3" json:"grace,omitempty"`                              // from version 10 on
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7037,7 +7176,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7050,7 +7189,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Conversation) GetKind() string {
@@ -7263,6 +7402,13 @@ func (x *Conversation) GetMissingRow() uint64 {
 	return 0
 }
 
+func (x *Conversation) GetGrace() *Grace {
+	if x != nil {
+		return x.Grace
+	}
+	return nil
+}
+
 // Thread is the state of a thread in a conversation.
 type Thread struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7274,7 +7420,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7286,7 +7432,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7299,7 +7445,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -7329,7 +7475,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7341,7 +7487,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7354,7 +7500,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -7398,7 +7544,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7410,7 +7556,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7423,7 +7569,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Replica) GetRegion() string {
@@ -7470,7 +7616,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7482,7 +7628,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7495,7 +7641,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -7584,7 +7730,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7596,7 +7742,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7609,7 +7755,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7832,7 +7978,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7844,7 +7990,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7857,7 +8003,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -7941,7 +8087,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7953,7 +8099,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7966,7 +8112,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Row) GetConv() []byte {
@@ -8102,7 +8248,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8114,7 +8260,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8127,7 +8273,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -8442,7 +8588,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tPartition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\aorigins\x18\x02 \x03(\tR\aorigins\x12\x1a\n" +
-	"\breplaces\x18\x03 \x01(\tR\breplaces\"\xb8#\n" +
+	"\breplaces\x18\x03 \x01(\tR\breplaces\"\xf8#\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -8543,7 +8689,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x10set_sign_up_rule\x18\xca\x11 \x01(\v2\x19.parley.log.v1.SignUpRuleR\rsetSignUpRule\x12@\n" +
 	"\x0fset_keys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\fsetKeysInUse\x12>\n" +
 	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12>\n" +
-	"\ruse_partition\x18\x94# \x01(\v2\x18.parley.log.v1.PartitionR\fusePartition\x12\x1f\n" +
+	"\ruse_partition\x18\x94# \x01(\v2\x18.parley.log.v1.PartitionR\fusePartition\x12>\n" +
+	"\fupdate_grace\x18\xf8# \x01(\v2\x1a.parley.log.v1.GraceUpdateR\vupdateGrace\x12\x1f\n" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
@@ -8653,11 +8800,21 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06events\x18\x03 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x04 \x01(\bR\x04more\x12\x1f\n" +
 	"\vdropped_row\x18\x05 \x01(\x04R\n" +
-	"droppedRow\"p\n" +
+	"droppedRow\"\x92\x01\n" +
 	"\vDropReplica\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12%\n" +
 	"\x0ehistory_region\x18\x02 \x01(\tR\rhistoryRegion\x12&\n" +
-	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\"I\n" +
+	"\x04upto\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x04upto\x12 \n" +
+	"\vgrace_since\x18\xf8# \x01(\x03R\n" +
+	"graceSince\"]\n" +
+	"\x05Grace\x12\x14\n" +
+	"\x05since\x18\x01 \x01(\x03R\x05since\x12\x16\n" +
+	"\x06period\x18\x02 \x01(\x03R\x06period\x12&\n" +
+	"\x0fis_outside_zone\x18\x03 \x01(\bR\risOutsideZone\"c\n" +
+	"\vGraceUpdate\x12\x14\n" +
+	"\x05convs\x18\x01 \x03(\fR\x05convs\x12\x16\n" +
+	"\x06period\x18\x02 \x01(\x03R\x06period\x12&\n" +
+	"\x0fis_outside_zone\x18\x03 \x01(\bR\risOutsideZone\"I\n" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x03R\x06before\x12\x0e\n" +
@@ -8926,7 +9083,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\x83\t\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xb0\t\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -8963,7 +9120,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vdropped_row\x18\xf4\x1c \x01(\x04R\n" +
 	"droppedRow\x12 \n" +
 	"\vmissing_row\x18\x84  \x01(\x04R\n" +
-	"missingRow\"@\n" +
+	"missingRow\x12+\n" +
+	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\"@\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\x12\x1c\n" +
 	"\tannounced\x18\x02 \x01(\rR\tannounced\"R\n" +
@@ -9083,7 +9241,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 78)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -9126,314 +9284,318 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*EraseEvents)(nil),          // 38: parley.log.v1.EraseEvents
 	(*Backfill)(nil),             // 39: parley.log.v1.Backfill
 	(*DropReplica)(nil),          // 40: parley.log.v1.DropReplica
-	(*TrimContent)(nil),          // 41: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 42: parley.log.v1.ConversationChange
-	(*Import)(nil),               // 43: parley.log.v1.Import
-	(*ImportedMessage)(nil),      // 44: parley.log.v1.ImportedMessage
-	(*ImportEnd)(nil),            // 45: parley.log.v1.ImportEnd
-	(*UserHome)(nil),             // 46: parley.log.v1.UserHome
-	(*Envelope)(nil),             // 47: parley.log.v1.Envelope
-	(*Duplicate)(nil),            // 48: parley.log.v1.Duplicate
-	(*Profile)(nil),              // 49: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 50: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 51: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 52: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 53: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 54: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 55: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 56: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 57: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 58: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 59: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 60: parley.log.v1.Notice
-	(*Shown)(nil),                // 61: parley.log.v1.Shown
-	(*Notices)(nil),              // 62: parley.log.v1.Notices
-	(*Invitation)(nil),           // 63: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 64: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 65: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 66: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 67: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 68: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 69: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 70: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 71: parley.log.v1.Conversation
-	(*Thread)(nil),               // 72: parley.log.v1.Thread
-	(*EventRef)(nil),             // 73: parley.log.v1.EventRef
-	(*Replica)(nil),              // 74: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 75: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 76: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 77: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 78: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 79: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 80: parley.log.v1.Pos
-	(*Place)(nil),                // 81: parley.log.v1.Place
-	(*Ban)(nil),                  // 82: parley.log.v1.Ban
-	(*Decision)(nil),             // 83: parley.log.v1.Decision
-	(*Horizon)(nil),              // 84: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 85: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 86: parley.log.v1.Zone
-	(*Imported)(nil),             // 87: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 88: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 89: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 90: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 91: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 92: parley.log.v1.Report
-	(*AddRecords)(nil),           // 93: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 94: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 95: parley.log.v1.Retention
-	(*Measurements)(nil),         // 96: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 97: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 98: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 99: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 100: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 101: parley.log.v1.Binding
-	(*Reservation)(nil),          // 102: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 103: parley.log.v1.LoginChange
-	(*Login)(nil),                // 104: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 105: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 106: parley.log.v1.Newcomers
-	(*Account)(nil),              // 107: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 108: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 109: parley.log.v1.Placement
-	(*Warrant)(nil),              // 110: parley.log.v1.Warrant
-	(*Trail)(nil),                // 111: parley.log.v1.Trail
-	(*Generation)(nil),           // 112: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 113: parley.log.v1.DeliveryTrace
+	(*Grace)(nil),                // 41: parley.log.v1.Grace
+	(*GraceUpdate)(nil),          // 42: parley.log.v1.GraceUpdate
+	(*TrimContent)(nil),          // 43: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 44: parley.log.v1.ConversationChange
+	(*Import)(nil),               // 45: parley.log.v1.Import
+	(*ImportedMessage)(nil),      // 46: parley.log.v1.ImportedMessage
+	(*ImportEnd)(nil),            // 47: parley.log.v1.ImportEnd
+	(*UserHome)(nil),             // 48: parley.log.v1.UserHome
+	(*Envelope)(nil),             // 49: parley.log.v1.Envelope
+	(*Duplicate)(nil),            // 50: parley.log.v1.Duplicate
+	(*Profile)(nil),              // 51: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 52: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 53: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 54: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 55: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 56: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 57: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 58: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 59: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 60: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 61: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 62: parley.log.v1.Notice
+	(*Shown)(nil),                // 63: parley.log.v1.Shown
+	(*Notices)(nil),              // 64: parley.log.v1.Notices
+	(*Invitation)(nil),           // 65: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 66: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 67: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 68: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 69: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 70: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 71: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 72: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 73: parley.log.v1.Conversation
+	(*Thread)(nil),               // 74: parley.log.v1.Thread
+	(*EventRef)(nil),             // 75: parley.log.v1.EventRef
+	(*Replica)(nil),              // 76: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 77: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 78: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 79: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 80: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 81: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 82: parley.log.v1.Pos
+	(*Place)(nil),                // 83: parley.log.v1.Place
+	(*Ban)(nil),                  // 84: parley.log.v1.Ban
+	(*Decision)(nil),             // 85: parley.log.v1.Decision
+	(*Horizon)(nil),              // 86: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 87: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 88: parley.log.v1.Zone
+	(*Imported)(nil),             // 89: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 90: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 91: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 92: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 93: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 94: parley.log.v1.Report
+	(*AddRecords)(nil),           // 95: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 96: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 97: parley.log.v1.Retention
+	(*Measurements)(nil),         // 98: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 99: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 100: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 101: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 102: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 103: parley.log.v1.Binding
+	(*Reservation)(nil),          // 104: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 105: parley.log.v1.LoginChange
+	(*Login)(nil),                // 106: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 107: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 108: parley.log.v1.Newcomers
+	(*Account)(nil),              // 109: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 110: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 111: parley.log.v1.Placement
+	(*Warrant)(nil),              // 112: parley.log.v1.Warrant
+	(*Trail)(nil),                // 113: parley.log.v1.Trail
+	(*Generation)(nil),           // 114: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 115: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	80,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	82,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	80,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	82,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
 	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
 	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	81,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	83,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	80,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	82,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	82,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	83,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	84,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	84,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	85,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	86,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	85,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	86,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	87,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	80,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	81,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	80,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	87,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	88,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	89,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	82,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	83,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	82,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	80,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
-	80,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	80,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	80,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	80,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	80,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	80,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	82,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	82,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	82,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	82,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	82,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	82,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	82,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	80,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	80,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	80,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	88,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	82,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	82,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	82,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	90,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	23,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	67,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	69,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	33,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	89,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	90,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	91,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	92,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	22,  // 44: parley.log.v1.Bootstrap.partition:type_name -> parley.log.v1.Partition
 	2,   // 45: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	42,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	42,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	43,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	91,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
-	42,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	42,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	46,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	44,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	44,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	45,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	93,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	44,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	44,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	48,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
 	13,  // 53: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	41,  // 54: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	46,  // 55: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	43,  // 54: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	48,  // 55: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
 	39,  // 56: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	40,  // 57: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	38,  // 58: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	92,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	93,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	94,  // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	92,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	42,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	95,  // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	96,  // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	97,  // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	98,  // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	99,  // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	100, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	94,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	95,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	96,  // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	94,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	44,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	97,  // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	98,  // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	99,  // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	100, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	101, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	102, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	24,  // 70: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	101, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	101, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	102, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	102, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	103, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	104, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	103, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	103, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	104, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	104, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	105, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	106, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	13,  // 77: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	15,  // 78: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	42,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	42,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	42,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	105, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	65,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	106, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	44,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	44,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	107, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	67,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	108, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	29,  // 85: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	36,  // 86: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	30,  // 87: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	31,  // 88: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	32,  // 89: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	107, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	109, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	26,  // 91: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	26,  // 92: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	37,  // 93: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	49,  // 94: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	51,  // 95: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	66,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	59,  // 97: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	62,  // 98: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	46,  // 99: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	51,  // 94: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	53,  // 95: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	68,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	61,  // 97: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	64,  // 98: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	48,  // 99: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	33,  // 100: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
 	34,  // 101: parley.log.v1.Command.record_region:type_name -> parley.log.v1.RegionRecord
-	64,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	56,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	65,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	89,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	108, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	109, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	66,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	58,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	67,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	91,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	110, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	111, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	22,  // 108: parley.log.v1.Command.use_partition:type_name -> parley.log.v1.Partition
-	25,  // 109: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	80,  // 110: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	110, // 111: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	46,  // 112: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	46,  // 113: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	34,  // 114: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
-	33,  // 115: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
-	80,  // 116: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 117: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	80,  // 118: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 119: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	80,  // 120: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 121: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	80,  // 122: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	86,  // 123: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 124: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 125: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	44,  // 126: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	45,  // 127: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 128: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 129: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	111, // 130: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	24,  // 131: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	49,  // 132: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	101, // 133: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	104, // 134: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	52,  // 135: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	26,  // 136: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	97,  // 137: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	95,  // 138: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	92,  // 139: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	94,  // 140: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	107, // 141: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	62,  // 142: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	100, // 143: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	48,  // 144: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	34,  // 145: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
-	80,  // 146: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	80,  // 147: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	88,  // 148: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	50,  // 149: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	49,  // 150: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	50,  // 151: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	57,  // 152: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	58,  // 153: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	55,  // 154: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	88,  // 155: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	112, // 156: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	53,  // 157: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	54,  // 158: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	54,  // 159: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	88,  // 160: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	80,  // 161: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	57,  // 162: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	58,  // 163: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	55,  // 164: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	80,  // 165: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	80,  // 166: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	80,  // 167: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	80,  // 168: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	61,  // 169: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
-	80,  // 170: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
-	80,  // 171: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
-	60,  // 172: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	60,  // 173: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	60,  // 174: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	60,  // 175: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	110, // 176: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	63,  // 177: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 178: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	63,  // 179: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 180: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 181: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	69,  // 182: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	68,  // 183: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 184: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	80,  // 185: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 186: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 187: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	70,  // 188: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 189: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	113, // 190: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	47,  // 191: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	80,  // 192: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	80,  // 193: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	80,  // 194: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	74,  // 195: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	73,  // 196: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 197: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	80,  // 198: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	80,  // 199: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 200: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	85,  // 201: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	86,  // 202: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	87,  // 203: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	84,  // 204: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	80,  // 205: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 206: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 207: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	80,  // 208: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	80,  // 209: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 210: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	89,  // 211: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	90,  // 212: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 213: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	77,  // 214: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	91,  // 215: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	77,  // 216: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	79,  // 217: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 218: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 219: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	113, // 220: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	47,  // 221: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 222: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	80,  // 223: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 224: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 225: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	85,  // 226: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	86,  // 227: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	228, // [228:228] is the sub-list for method output_type
-	228, // [228:228] is the sub-list for method input_type
-	228, // [228:228] is the sub-list for extension type_name
-	228, // [228:228] is the sub-list for extension extendee
-	0,   // [0:228] is the sub-list for field type_name
+	42,  // 109: parley.log.v1.Command.update_grace:type_name -> parley.log.v1.GraceUpdate
+	25,  // 110: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	82,  // 111: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	112, // 112: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	48,  // 113: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	48,  // 114: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	34,  // 115: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
+	33,  // 116: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
+	82,  // 117: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 118: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	82,  // 119: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 120: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	82,  // 121: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 122: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	82,  // 123: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	88,  // 124: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 125: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 126: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	46,  // 127: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	47,  // 128: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 129: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 130: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	113, // 131: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	24,  // 132: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	51,  // 133: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	103, // 134: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	106, // 135: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	54,  // 136: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	26,  // 137: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	99,  // 138: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	97,  // 139: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	94,  // 140: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	96,  // 141: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	109, // 142: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	64,  // 143: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	102, // 144: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	50,  // 145: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	34,  // 146: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
+	82,  // 147: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	82,  // 148: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	90,  // 149: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	52,  // 150: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	51,  // 151: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	52,  // 152: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	59,  // 153: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	60,  // 154: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	57,  // 155: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	90,  // 156: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	114, // 157: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	55,  // 158: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	56,  // 159: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	56,  // 160: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	90,  // 161: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	82,  // 162: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	59,  // 163: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	60,  // 164: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	57,  // 165: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	82,  // 166: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	82,  // 167: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	82,  // 168: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	82,  // 169: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	63,  // 170: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
+	82,  // 171: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
+	82,  // 172: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
+	62,  // 173: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	62,  // 174: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	62,  // 175: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	62,  // 176: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	112, // 177: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	65,  // 178: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 179: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	65,  // 180: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 181: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 182: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	71,  // 183: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	70,  // 184: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 185: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	82,  // 186: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 187: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 188: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	72,  // 189: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 190: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	115, // 191: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	49,  // 192: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	82,  // 193: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	82,  // 194: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	82,  // 195: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	76,  // 196: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	75,  // 197: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 198: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	82,  // 199: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	82,  // 200: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 201: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	87,  // 202: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	88,  // 203: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	89,  // 204: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	86,  // 205: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	41,  // 206: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	82,  // 207: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 208: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 209: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	82,  // 210: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	82,  // 211: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 212: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	91,  // 213: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	92,  // 214: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 215: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	79,  // 216: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	93,  // 217: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	79,  // 218: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	81,  // 219: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 220: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 221: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	115, // 222: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	49,  // 223: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 224: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	82,  // 225: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 226: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 227: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	87,  // 228: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	88,  // 229: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	230, // [230:230] is the sub-list for method output_type
+	230, // [230:230] is the sub-list for method input_type
+	230, // [230:230] is the sub-list for extension type_name
+	230, // [230:230] is the sub-list for extension extendee
+	0,   // [0:230] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -9460,15 +9622,15 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[49].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[57].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[51].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[59].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   78,
+			NumMessages:   80,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

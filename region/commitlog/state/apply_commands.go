@@ -22,6 +22,7 @@ var commands = []command{
 	field(versionFirst, (*logpb.Command).GetMoveUser, (*txn).moveUser),
 	field(versionFirst, (*logpb.Command).GetBackfill, (*txn).backfill),
 	field(versionFirst, (*logpb.Command).GetDropReplica, (*txn).dropReplica),
+	field(VersionGrace, (*logpb.Command).GetUpdateGrace, (*txn).updateGrace),
 	field(versionFirst, (*logpb.Command).GetEraseEvents, (*txn).eraseEvents),
 	field(versionModeration, (*logpb.Command).GetReportMessage, (*txn).reportMessage),
 	field(versionModeration, (*logpb.Command).GetResolveReports, (*txn).resolveReports),

@@ -31,6 +31,8 @@ type conversation struct {
 	droppedRow  uint64 // the latest ReplicaDropped row, or 0
 	missingRow  uint64 // see View.MissingRow
 
+	grace *logpb.Grace // nil unless the replica is to be dropped; never changed in place: see replica_grace.go
+
 	expired       event.Cursor // retention is done with the events up to here: see event_expire.go
 	expiredBefore int64        // later than all of these events, in Unix milliseconds
 
@@ -97,6 +99,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.threadHeads = logpb.ToCursor(x.GetThreadHeads())
 	c.imported = x.GetImported()
 	c.horizon = x.GetHorizon()
+	c.grace = x.GetGrace()
 
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{
@@ -141,6 +144,7 @@ func (c *conversation) encode() *logpb.Conversation {
 	x.ThreadHeads = logpb.FromCursor(c.threadHeads)
 	x.Imported = c.imported
 	x.Horizon = c.horizon
+	x.Grace = c.grace
 	if !c.lastListed.IsZero() {
 		x.Last = &logpb.EventRef{
 			Origin: c.lastListed.Origin,

@@ -434,6 +434,9 @@ func (t *txn) setMembership(c *conversation, membership *logpb.Membership) error
 		return err
 	}
 	t.recordUnneeded(c, old)
+	if err := t.updateNeed(c, old, membership); err != nil {
+		return err
+	}
 	return t.handOverOnReturn(c, old, membership)
 }
 

@@ -29,6 +29,7 @@ type View struct {
 	BackfillProblem   string       // why that copy is waiting. Only a shard's StoredConversations sets it
 	MissingRow        uint64       // the last row in which an event arrived without its content, or 0
 	DroppedRow        uint64       // the last row that dropped the replica, or 0
+	Grace             *logpb.Grace // set while the replica waits to be dropped
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
 	IsKept            bool         // it is an empty room, and this region is its keeper
 	HistoryStartStamp event.Stamp  // no event up to HistoryStart has a later stamp
@@ -221,6 +222,7 @@ func (c *conversation) view(region string) *View {
 		NeedsBackfill:     c.needsBackfill,
 		MissingRow:        c.missingRow,
 		DroppedRow:        c.droppedRow,
+		Grace:             c.grace,
 		NeedsReplica:      c.membersAt(region) > 0,
 		Active:            c.lastListedAt.Stamp,
 		Zone:              c.zone,

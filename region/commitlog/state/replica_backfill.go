@@ -30,6 +30,16 @@ func (t *txn) requestBackfill(c *conversation) error {
 	return t.set(backfillKey(c.id), nil)
 }
 
+// cancelBackfill ends the request for a backfill, if there is one.
+func (t *txn) cancelBackfill(c *conversation) error {
+	if !c.needsBackfill {
+		return nil
+	}
+	c.needsBackfill = false
+	t.markDirty(c)
+	return t.delete(backfillKey(c.id))
+}
+
 // backfillBeforeSourceLeaves requests a backfill if the history region no longer has a member in the conversation,
 // because that region may then drop its replica, or be removed.
 func (t *txn) backfillBeforeSourceLeaves(c *conversation) error {
@@ -45,6 +55,9 @@ func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membersh
 	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
 		return true // this region may be the standby, and must not depend on another region
 	}
+	if t.version >= VersionGrace && old.GetLeft() && needsReplicaIn(membership, t.s.region) {
+		return true // the user's leave may have canceled their backfill
+	}
 	return old != nil && (t.hasMovedHere(membership) ||
 		(needsReplicaIn(membership, t.s.region) && membershipPlace(old).Stamp.Compare(c.historyStartStamp) <= 0))
 }
@@ -57,10 +70,7 @@ func (t *txn) setHistoryStart(c *conversation, historyStart event.Cursor, startS
 	if len(historyStart) == 0 {
 		c.historyRegion = ""
 		c.historyStartStamp = event.Stamp{}
-	}
-	if c.needsBackfill && len(historyStart) == 0 {
-		c.needsBackfill = false
-		if err := t.b.Delete(backfillKey(c.id), nil); err != nil {
+		if err := t.cancelBackfill(c); err != nil {
 			return err
 		}
 	}
@@ -167,8 +177,8 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	if err != nil || c == nil {
 		return Result{}, err
 	}
-	if c.membersAt(t.s.region) > 0 || c.membersAt(x.GetHistoryRegion()) == 0 {
-		return refuse(Conflict, "%s: still has members in this region, or none in %s", id, x.GetHistoryRegion()), nil
+	if refusal := t.checkUnneeded(c, x); refusal != nil {
+		return Result{Refusal: refusal}, nil
 	}
 	upto := append(event.Cursor{}, logpb.ToCursor(x.GetUpto())...)
 	if !upto.Covers(c.historyStart) {
@@ -202,13 +212,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		c.lastListed = event.ID{}
 		c.lastListedAt = event.Place{}
 	}
-	if c.needsBackfill {
-		if err := t.b.Delete(backfillKey(c.id), nil); err != nil {
-			return Result{}, err
-		}
-		c.needsBackfill = false
-	}
-	if err := t.setHistoryStart(c, historyStart, startStamp); err != nil {
+	if err := cmp.Or(t.cancelBackfill(c), t.setHistoryStart(c, historyStart, startStamp)); err != nil {
 		return Result{}, err
 	}
 	if err := t.relistAfterDrop(c); err != nil {
@@ -230,7 +234,22 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		c.droppedRow = t.s.meta.GetRows()
 	}
 	c.missingRow = 0
-	return Result{Progress: uint64(len(events))}, nil
+	return Result{Progress: uint64(len(events))}, t.endGrace(c)
+}
+
+// checkUnneeded refuses a drop if the replica may have been needed since the history region confirmed its own.
+func (t *txn) checkUnneeded(c *conversation, x *logpb.DropReplica) *Refusal {
+	if t.version >= VersionGrace && x.GetGraceSince() != 0 {
+		if x.GetGraceSince() != c.grace.GetSince() {
+			return refuse(Conflict, "%s: the grace period has ended or begun again", c.id).Refusal
+		}
+		return nil // a former replica learns of no joins, so it may not know the history region's members
+	}
+
+	if c.membersAt(t.s.region) > 0 || c.membersAt(x.GetHistoryRegion()) == 0 {
+		return refuse(Conflict, "%s: still has members in this region, or none in %s", c.id, x.GetHistoryRegion()).Refusal
+	}
+	return nil
 }
 
 // relistAfterDrop finds another event for conversation lists if the listed one was dropped. Earlier events may remain,

@@ -317,4 +317,7 @@ const (
 	// VersionPartition is the first version that records its partition of the database: see
 	// storage_database_partition.go.
 	VersionPartition = 10
+	// VersionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after a
+	// grace period: see replica_grace.go.
+	VersionGrace = 10
 )
