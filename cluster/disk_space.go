@@ -16,8 +16,8 @@ const (
 	diskSampleAge = time.Second
 	// diskSampleTimeout is how long it waits for a voter.
 	diskSampleTimeout = time.Second
-	// lowReserves is the free space at which a disk counts as low, but still takes the backfills that something needs.
-	lowReserves = 5
+	// lowReserves is a free space at which a disk takes no backfill.
+	lowReserves = 2
 )
 
 // diskSample is a result of LeastDiskSpace.

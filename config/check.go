@@ -312,6 +312,9 @@ func (r *reader) checkStandby(c *Config) {
 	if c.Standby != "" && len(c.Links[c.Standby]) == 0 {
 		r.fail("standby", "%q: want one of the regions in links", c.Standby)
 	}
+	if c.DropReplicasAfter != 0 && c.DropReplicasAfter < 10*time.Second {
+		r.fail("drop_replicas_after", "%v: want at least 10s, or 0s for never", c.DropReplicasAfter)
+	}
 	checkRange(r, "standby_after", c.StandbyAfter, 2*time.Second, 24*time.Hour)
 	least := 3 * c.Log.ElectionTimeout
 	if c.Standby != "" && c.StandbyAfter >= 2*time.Second && c.StandbyAfter < least {

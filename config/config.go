@@ -30,6 +30,8 @@ type Config struct {
 	// new users are registered without asking it.
 	StandbyAfter time.Duration `yaml:"standby_after"`
 	Homes        Homes         `yaml:"homes"`
+	// DropReplicasAfter is how long the region keeps a conversation that none of its users needs. 0 means forever.
+	DropReplicasAfter time.Duration `yaml:"drop_replicas_after"`
 	// Zones has the regions of each zone to which rooms can be pinned.
 	Zones  map[string][]string `yaml:"zones"`
 	Store  Store               `yaml:"store"`
@@ -332,6 +334,8 @@ func Defaults() *Config {
 		Detours:      Detours{Enabled: true},
 		Probes:       Probes{Every: 10 * time.Second},
 		Homes:        Homes{Period: 7 * 24 * time.Hour},
+
+		DropReplicasAfter: 7 * 24 * time.Hour,
 
 		Edge:  Edge{TLS: EdgeTLS{ACME: ACME{Directory: letsEncrypt}}},
 		Admin: Admin{Listen: "127.0.0.1:9080"},

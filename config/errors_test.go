@@ -67,6 +67,7 @@ func TestEachErrorNamesItsLineOrVariable(t *testing.T) {
 		"probes: { every: 5m }\n":                                                                       "5: probes.every: 5m0s: want 1s to 1m, or 0s",
 		"homes: { closed_regions: [eu-west] }\n":                                                        `5: homes.closed_regions[0]: "eu-west": want this node's region`,
 		"homes: { period: 0s }\n":                                                                       "5: homes.period: 0s: want 14s to 2184h",
+		"drop_replicas_after: 7s\n":                                                                     "5: drop_replicas_after: 7s: want at least 10s, or 0s for never",
 		"standby_after: 1s\n":                                                                           "5: standby_after: 1s: want 2s to 24h",
 		"links: [a]\n":                                                                                  "5: links: want a map of regions to addresses",
 		"links:\n  eu:\n  - \"[::1]:1\"\n  - \":1\"":                                                    `8: links.eu[1]: ":1": want the host:port`,

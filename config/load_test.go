@@ -32,11 +32,11 @@ func TestMinimalConfigurationHasDefaults(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, &Config{
 		Region: "us-east", Node: "us-east-1", DataDir: filepath.Join(dir, "data"),
-		StandbyAfter: 10 * time.Second,
-		Detours:      Detours{Enabled: true},
-		Probes:       Probes{Every: 10 * time.Second},
-		Homes:        Homes{Period: 7 * 24 * time.Hour},
-		TURN:         TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
+		StandbyAfter: 10 * time.Second, DropReplicasAfter: 7 * 24 * time.Hour,
+		Detours: Detours{Enabled: true},
+		Probes:  Probes{Every: 10 * time.Second},
+		Homes:   Homes{Period: 7 * 24 * time.Hour},
+		TURN:    TURN{MinPort: 61000, MaxPort: 61999, AllocationsPerUser: 32, BytesPerSecond: 4 << 20},
 
 		Edge:     Edge{Listen: "127.0.0.1:8080", Advertise: "http://127.0.0.1:8080", TLS: Defaults().Edge.TLS},
 		Admin:    Admin{Listen: "127.0.0.1:9080"},
@@ -79,6 +79,7 @@ turn: { min_port: 50000, max_port: 50100, allocations_per_user: 8, bytes_per_sec
   listen: "10.0.0.1:3478", nat: [10.0.0.1=203.0.113.7], urls: ["turn:203.0.113.7"], allow: [10.8.0.0/16] }
 standby: eu-west
 standby_after: 20s
+drop_replicas_after: 48h
 homes: { follow_users: true, period: 336h, closed_regions: [us-east] }
 detours: { enabled: false, via: [us-east] }
 probes: { every: 30s, ca_file: clients.pem }
@@ -115,8 +116,9 @@ func TestEveryKey(t *testing.T) {
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SASL: "plain", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},
-		Probes: Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
-		Homes:  Homes{FollowUsers: true, Period: 14 * 24 * time.Hour, ClosedRegions: []string{"us-east"}},
+		DropReplicasAfter: 48 * time.Hour,
+		Probes:            Probes{Every: 30 * time.Second, CAFile: at("clients.pem")},
+		Homes:             Homes{FollowUsers: true, Period: 14 * 24 * time.Hour, ClosedRegions: []string{"us-east"}},
 		TURN: TURN{
 			MinPort: 50000, MaxPort: 50100, AllocationsPerUser: 8, BytesPerSecond: 100000, Listen: "10.0.0.1:3478",
 			NAT: []string{"10.0.0.1=203.0.113.7"}, URLs: []string{"turn:203.0.113.7"}, Allow: []string{"10.8.0.0/16"},

@@ -49,7 +49,7 @@ var scopes = map[Scope][]string{
 	Voters: {"log", "backup", "export", "store.unflushed_bytes"},
 	Nodes: {
 		"links", "detours", "standby", "standby_after", "homes", "store", "encryption", "files", "notifications",
-		"send_hook", "search", "auth", "limits", "auth.accounts.attempts_per_address",
+		"send_hook", "search", "auth", "limits", "auth.accounts.attempts_per_address", "drop_replicas_after",
 		"edge.origins", "admin.objectives_file", "peer.tls.require_region", "turn.always",
 	},
 	NodesAndStandby: {"files.to"},

@@ -24,6 +24,7 @@
 //	accounts                      accounts, revocations, profiles and erasure
 //	signup                        which regions a registration needs
 //	history                       history, search and activity across regions
+//	replicas                      drops the replicas that nothing needs
 //	rooms                         the room directory, default rooms and deletion
 //	removal                       removes a region
 //	internal/invitations          invitations and joins

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/removal"
+	"github.com/parley-chat/parley/region/replicas"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -29,6 +30,7 @@ type OtherRegions interface {
 	invitations.Remote
 	rooms.Remote
 	removal.Remote
+	replicas.Remote
 	signup.Remote
 }
 
@@ -56,6 +58,7 @@ type Region struct {
 	Invitations *invitations.Invitations // invitations to rooms
 	Rooms       *rooms.Rooms             // the directory, public and default rooms
 	Remover     *removal.Remover         // removes a region
+	Replicas    *replicas.Replicas       // drops unneeded replicas
 	Compactor   *Compactor               // removes rows that all readers have applied
 
 	name     string
@@ -81,7 +84,10 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 
 	r.Peers = peers.New(name, shards, others)
 	r.Zones = zones.New(name, shards, r.Peers)
-	r.History = history.New(name, shards, r.Peers, others)
+	r.History = history.New(name, shards, r.Peers, r.Zones, others)
+	r.Replicas = replicas.New(replicas.Config{
+		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, History: r.History, Remote: others,
+	})
 	r.Invitations = invitations.New(name, shards, r.Peers, r.Zones, others)
 	r.Rooms = rooms.New(rooms.Config{
 		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, Invitations: r.Invitations, Remote: others,
@@ -146,6 +152,7 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	running.Go(func() { r.People.RecordEarlier(ctx, b.Jobs) })
 	running.Go(func() { r.SignUp.Run(ctx, b.Jobs) })
 	running.Go(func() { r.History.Backfill(ctx, b.Jobs) })
+	running.Go(func() { r.Replicas.Run(ctx, b.Jobs) })
 	running.Go(func() { r.Rooms.Run(ctx, b.Jobs) })
 	running.Go(func() { r.Compactor.Run(ctx, b.Jobs, b.StoredUpTo) })
 	running.Wait()

@@ -121,6 +121,8 @@ type Shard struct {
 	Backlog      *Backlog          `json:"backlog,omitempty"` // missing if the region has no database, or if the leader did not answer
 	// Backfill is missing if there is none, or if the leader did not answer.
 	Backfill *Backfill `json:"backfill,omitempty"`
+	// OutsideZone is missing if there are no such rooms, or if the leader did not answer.
+	OutsideZone *OutsideZone `json:"outside_zone,omitempty"`
 	// Rollback describes the evidence that the shard's disks were replaced by an earlier copy, or that a second copy of
 	// the log has accepted writes. The shard then rejects all commands.
 	Rollback string `json:"rollback,omitempty"`

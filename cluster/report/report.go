@@ -31,6 +31,7 @@ import (
 	"github.com/parley-chat/parley/region/export"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/purge"
+	"github.com/parley-chat/parley/region/replicas"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/store"
@@ -64,6 +65,8 @@ type Sources struct {
 	Backlog func(ctx context.Context, shard int) (b store.Backlog, known bool)
 	// Backfills returns the state of a shard's backfills. It may be nil.
 	Backfills func(ctx context.Context, shard int) history.Backfills
+	// OutsideZone is replicas.Replicas.Outside. It may be nil.
+	OutsideZone func(ctx context.Context, shard int) (first []replicas.Copy, count int)
 	// StuckLinks returns the errors that keep the node from reading other regions, by region. It may be nil.
 	StuckLinks func() map[string]error
 	// Exports returns each export target's backlog for a shard that this node leads. It may be nil.
@@ -288,6 +291,11 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 					shard.Backlog.Error = b.Err.Error()
 				}
 			}
+		}
+		if sources.OutsideZone != nil {
+			first, count := sources.OutsideZone(ctx, i)
+			shard.OutsideZone = encodeCopies(first)
+			shard.OutsideZoneCount = uint64(count)
 		}
 		if sources.Backfills != nil {
 			shard.Backfill = encodeBackfill(sources.Backfills(ctx, i))
@@ -573,6 +581,7 @@ func shardsOf(reports map[string]*reportpb.Node) []Shard {
 		}
 
 		shard.Backfill = backfillOf(reports[best.GetLeader()], number)
+		shard.OutsideZone = outsideZoneOf(reports[best.GetLeader()], number)
 		if shards := reports[best.GetLeader()].GetShards(); number < len(shards) && shards[number].GetBacklog() != nil {
 			b := shards[number].GetBacklog()
 			shard.Backlog = &Backlog{

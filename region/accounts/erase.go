@@ -197,7 +197,8 @@ func (x *erasure) eraseConversation(ctx context.Context, sh shard.Shard, c *logp
 
 	// A former replica does not know the current topic. The deletions of the other regions reach it.
 	withTopics := !x.onlyCount && (hasReplica || len(homes) == 0)
-	if len(homes) == 0 || slices.Min(homes) == x.name {
+	readsAll := len(homes) == 0 || slices.Min(homes) == x.name
+	if readsAll && x.history.CanReadElsewhere(c.GetZone()) {
 		err := x.erasePages(ctx, sh, c, false, withTopics)
 		x.note(err)
 		if err == nil {

@@ -66,6 +66,7 @@ var (
 	RestoredLeaves   = declare("restores of former members", state.VersionRestoredLeaves, ThisRegion)
 	MissingContent   = declare("events with missing content", state.VersionMissingContent, ThisRegion)
 	DatabaseBackfill = declare("backfills with a database", state.VersionDatabaseBackfill, ThisRegion)
+	GracePeriods     = declare("dropping unneeded replicas", state.VersionGrace, AllRegionsConfirmed)
 	Backfill         = declare("backfills in every region", state.VersionBackfillEverywhere, ThisRegion)
 )
 

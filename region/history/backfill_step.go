@@ -10,8 +10,8 @@ import (
 )
 
 // minReserves is the free space that every voter needs for a backfill, in multiples of its log.reserve_bytes. A voter
-// stops leading below 1, and ParleyDiskLow opens a ticket below 5.
-var minReserves = map[urgency]float64{requested: 2, inBackground: 6}
+// stops leading below 1, its search index pauses below 2, and ParleyDiskLow opens a ticket below 5.
+var minReserves = map[urgency]float64{requested: 3, inBackground: 6}
 
 // DiskSpace returns the voter of a shard with the least free space, and that space in multiples of its reserve.
 type DiskSpace func(ctx context.Context, shard int) (voter string, reserves float64)
@@ -34,6 +34,8 @@ func (b *backfiller) step(ctx context.Context, task backfill) (hasMore bool, err
 // isNeeded reports whether a backfill is to continue.
 func (b *backfiller) isNeeded(ctx context.Context, task backfill, c *state.View) (bool, error) {
 	switch {
+	case !b.h.CanReadElsewhere(c.Zone):
+		return false, nil
 	case task.urgency == requested:
 		return c.NeedsBackfill, nil
 	case !isPartial(c) || !b.isDatabaseReady(): // a database asks for a sweep when it is ready

@@ -34,6 +34,9 @@ type Database interface {
 	// IsRestoring reports whether the shard with this bootstrap has yet to be restored from the database's copy of an
 	// earlier log.
 	IsRestoring(ctx context.Context, b *logpb.Bootstrap) (bool, error)
+	// CheckWhole returns an error while the shard with this bootstrap or the database is being restored, or the
+	// database lacks content whose loss isn't accepted. stored is as in IsCopying.
+	CheckWhole(ctx context.Context, b *logpb.Bootstrap, stored uint64) error
 	// OlderPage returns the latest events that the database has below a history start, at most limit of them.
 	OlderPage(ctx context.Context, view *state.View, limit int) (Page, error)
 

@@ -11,7 +11,9 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -30,6 +32,7 @@ type History struct {
 	name     string
 	shards   shard.Set
 	peers    *peers.Peers
+	zones    *zones.Zones
 	remote   Remote   // nil if the region never has links
 	database Database // nil without a database
 
@@ -45,12 +48,13 @@ type History struct {
 }
 
 // New returns the History of the named region.
-func New(name string, shards shard.Set, p *peers.Peers, remote Remote) *History {
+func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones, remote Remote) *History {
 	tallies, _ := lru.New(maxTallies) // it fails only without a size
 	return &History{
 		name:        name,
 		shards:      shards,
 		peers:       p,
+		zones:       z,
 		remote:      remote,
 		backfillers: make([]atomic.Pointer[backfiller], len(shards)),
 		log:         slog.New(slog.DiscardHandler),
@@ -58,6 +62,9 @@ func New(name string, shards shard.Set, p *peers.Peers, remote Remote) *History 
 		tallies:     tallies,
 	}
 }
+
+// CanReadElsewhere reports whether other regions send this one the events of a room with a zone, which may be nil.
+func (h *History) CanReadElsewhere(zone *logpb.Zone) bool { return h.zones.Holds(zone) }
 
 // SetLogger sets the logger. It must be called before the first read.
 func (h *History) SetLogger(log *slog.Logger) { h.log = log }

@@ -32,9 +32,13 @@ const (
 // allLocalEvents selects the first page of the events that a region has itself.
 var allLocalEvents = Query{Forward: true, LocalOnly: true, Limit: maxCopyEvents, Bytes: maxCopyBytes}
 
-// IsIndependent reports whether this region needs no other region for the content of a conversation's trimmed events.
-// Otherwise, the other regions must keep their replicas. It returns ErrUnavailable while it is copying that content.
+// IsIndependent reports whether a member needs a conversation here, and this region needs no other region for its
+// events or their content. Otherwise, the other regions must keep their replicas. It returns ErrUnavailable while it is
+// copying that content. c may be nil.
 func (h *History) IsIndependent(ctx context.Context, c *state.View) (bool, error) {
+	if c == nil || !c.NeedsReplica || len(c.HistoryStart) > 0 || c.Grace != nil {
+		return false, nil
+	}
 	if h.database == nil {
 		return c.MissingRow == 0, nil // only a database can store content that is found later
 	}
@@ -61,6 +65,45 @@ func (h *History) IsIndependent(ctx context.Context, c *state.View) (bool, error
 		return false, fmt.Errorf("%w: %s is still copying %s to its database", shard.ErrUnavailable, h.name, c.ID)
 	}
 	return true, nil
+}
+
+// CheckWhole returns an error while this region is being restored, or lacks content that an operator hasn't given up.
+func (h *History) CheckWhole(ctx context.Context) error {
+	for _, sh := range h.shards {
+		b, err := sh.Bootstrap(ctx)
+		if err != nil {
+			return err
+		}
+		if err := h.checkReconciled(ctx, sh); err != nil {
+			return err
+		}
+		if h.database == nil {
+			continue
+		}
+
+		stored, err := sh.StorePosition(ctx)
+		if err != nil {
+			return err
+		}
+		if err := h.database.CheckWhole(ctx, b, stored.Row); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkReconciled returns an error while a shard has no position in another region's log, as after a recovery.
+func (h *History) checkReconciled(ctx context.Context, sh shard.Shard) error {
+	for _, name := range h.peers.Names() {
+		at, err := sh.LinkPosition(ctx, name)
+		if err != nil {
+			return err
+		}
+		if at.GetOrigin() == "" {
+			return fmt.Errorf("it is reconciling with %s", name)
+		}
+	}
+	return nil
 }
 
 // HasLastCopy reports whether only this region has some content that is missing from another region's replica.

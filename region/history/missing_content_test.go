@@ -136,10 +136,10 @@ func TestDatabaseThatWasNeverRestoredMustLookForMissingContent(t *testing.T) {
 	h := region.New("aa", regiontest.Open(t, 1, nil), nil).History
 	h.SetDatabase(databaseAt{row: 7})
 
-	_, err := h.IsIndependent(t.Context(), &state.View{MissingRow: 8})
+	_, err := h.IsIndependent(t.Context(), &state.View{NeedsReplica: true, MissingRow: 8})
 	require.ErrorIs(t, err, shard.ErrUnavailable)
 
-	isIndependent, err := h.IsIndependent(t.Context(), &state.View{MissingRow: 7})
+	isIndependent, err := h.IsIndependent(t.Context(), &state.View{NeedsReplica: true, MissingRow: 7})
 	require.NoError(t, err)
 	require.True(t, isIndependent)
 }

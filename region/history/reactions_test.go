@@ -60,7 +60,7 @@ func TestCountContinuesAfterAFailedRead(t *testing.T) {
 }
 
 func TestCrowdGetsTheTotalsOf5000People(t *testing.T) {
-	h := New("aa", regiontest.Open(t, 1, nil), nil, nil)
+	h := New("aa", regiontest.Open(t, 1, nil), nil, nil, nil)
 	room, vote := event.NewRoom(), event.ID{Origin: "bb.1", Seq: 1}
 	items := []*logpb.ReplicationItem{{Snapshot: &logpb.ConversationSnapshot{
 		Conv: room[:], Kind: event.ConvRoom,

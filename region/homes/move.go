@@ -428,9 +428,6 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 		if err != nil {
 			return a, err
 		}
-		if v == nil || !v.NeedsReplica || len(v.HistoryStart) > 0 {
-			continue
-		}
 
 		isIndependent, err := m.history.IsIndependent(ctx, v)
 		if err != nil && u.GetUser() != "" { // a move waits, whereas the removal of a region copies what is incomplete

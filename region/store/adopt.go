@@ -138,7 +138,7 @@ func (w *writer) countMissing(ctx context.Context, a *Adoption) (err error) {
 // countMissingIn adds a conversation to the counts.
 func (w *writer) countMissingIn(ctx context.Context, conv event.Conv, a *Adoption) error {
 	view, err := w.shard.Conversation(ctx, conv)
-	if err != nil || view == nil || view.Settings.IsDeleted() || !hasEvents(view) {
+	if err != nil || view == nil || view.Settings.IsDeleted() || !view.HasEvents() {
 		return err
 	}
 

@@ -214,7 +214,7 @@ func (c *changes) recordDeletion(ctx context.Context, shard shard.Shard, e *even
 // before a recovery or a restore. The database may then have the only copy of its content.
 func isOutdatedDrop(ctx context.Context, shard shard.Shard, conv event.Conv, row uint64) (bool, error) {
 	view, err := shard.Conversation(ctx, conv)
-	if err != nil || view == nil || view.Settings.IsDeleted() || !hasEvents(view) {
+	if err != nil || view == nil || view.Settings.IsDeleted() || !view.HasEvents() {
 		return false, err
 	}
 

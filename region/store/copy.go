@@ -105,7 +105,7 @@ func (w *writer) copyConversation(ctx context.Context, c *changes, snapshot *log
 	if !view.Settings.IsDeleted() && len(view.Head) == 0 {
 		return nil // its events have yet to be restored, and the database may have the only copy
 	}
-	if view.Settings.IsDeleted() || (!view.NeedsReplica && !hasEvents(view)) {
+	if view.Settings.IsDeleted() || (!view.NeedsReplica && !view.HasEvents()) {
 		c.dropReplica(conv)
 		return nil
 	}

@@ -31,7 +31,7 @@ func (w *writer) resetLeftovers(ctx context.Context) error {
 
 // isDropped reports whether the region has given up its replica of a conversation, whose view may be nil.
 func isDropped(view *state.View) bool {
-	return view != nil && len(view.Head) > 0 && !hasEvents(view) && !view.NeedsReplica
+	return view != nil && len(view.Head) > 0 && !view.HasEvents() && !view.NeedsReplica
 }
 
 // hasLeftovers reports whether a conversation's rows are waiting to be checked and deleted.
@@ -68,7 +68,8 @@ func (w *writer) keepLeftovers(ctx context.Context, c *changes) error {
 		if err != nil {
 			return err
 		}
-		if view == nil || view.Settings.IsDeleted() || hasEvents(view) {
+		// Outside a room's zone, the check couldn't read from the history region.
+		if view == nil || view.Settings.IsDeleted() || view.HasEvents() || !w.region.Zones.Holds(view.Zone) {
 			dropped = append(dropped, conv)
 		} else {
 			c.toCopyAgain[conv] = struct{}{}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -57,6 +58,35 @@ func (s *Store) IsCopying(ctx context.Context, b *logpb.Bootstrap, stored uint64
 		return true, err // the writer has yet to list what it must copy
 	}
 	return isListed, nil
+}
+
+// CheckWhole implements history.Database.
+func (s *Store) CheckWhole(ctx context.Context, b *logpb.Bootstrap, stored uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	number := int(b.GetShard())
+	at, err := s.position(ctx, number)
+	if err != nil {
+		return fmt.Errorf("its database is unavailable: %w", err)
+	}
+	if b.GetAwaitsDatabase() || (stored > 0 && !at.hasReached(b, stored)) {
+		return errors.New("it is being restored")
+	}
+
+	for after := (event.Conv{}); ; {
+		tasks, err := queryPage(ctx, s, "older_next", pgx.RowToStructByPos[olderTask], number, after, pageTasks)
+		if err != nil {
+			return fmt.Errorf("its database is unavailable: %w", err)
+		}
+		if slices.ContainsFunc(tasks, func(task olderTask) bool { return !task.IsAccepted }) {
+			return errors.New("content is missing from its database")
+		}
+		if len(tasks) < pageTasks {
+			return nil
+		}
+		after = tasks[len(tasks)-1].Conv
+	}
 }
 
 // hasOlderTask reports whether the table "older" has unfinished work for a conversation.

@@ -63,7 +63,7 @@ func (s *Store) OlderPage(ctx context.Context, view *state.View, limit int) (pag
 // heads. It backfills the latest event, so that the writer doesn't drop what may be the only copy.
 func (w *writer) restoreReturn(ctx context.Context, conv event.Conv, heads event.Cursor) error {
 	view, err := w.shard.Conversation(ctx, conv)
-	if err != nil || view == nil || len(view.Head) == 0 || hasEvents(view) || !heads.Covers(view.Head) {
+	if err != nil || view == nil || len(view.Head) == 0 || view.HasEvents() || !heads.Covers(view.Head) {
 		return err
 	}
 
@@ -78,6 +78,3 @@ func (w *writer) restoreReturn(ctx context.Context, conv event.Conv, heads event
 	}
 	return err
 }
-
-// hasEvents reports whether the log has events of a conversation above its history start.
-func hasEvents(view *state.View) bool { return !view.HistoryStart.Covers(view.Head) }

@@ -39,6 +39,7 @@ func regionPart(n *Node) part {
 			n.region.History.SetDiskSpace(n.cluster.LeastDiskSpace)
 			n.metrics.register(n.backfillGauges())
 			n.region.Standby.Set(n.cfg.Standby)
+			n.region.Replicas.SetPeriod(n.cfg.DropReplicasAfter)
 			n.region.SignUp.Configure(n.cfg.Auth.Accounts.RegistrationOnly)
 			n.region.Zones.Set(n.cfg.HeldZones(), n.storage.Load().regions()...)
 
@@ -52,9 +53,16 @@ func regionPart(n *Node) part {
 			n.links.SetDetours(detoursOf(r.next))
 			r.inUse.Links, r.inUse.Detours = r.next.Links, r.next.Detours // the reloader has set the addresses
 			r.claim("links", "detours.")
+
+			n.region.Replicas.SetPeriod(r.next.DropReplicasAfter)
+			r.inUse.DropReplicasAfter = r.next.DropReplicasAfter
+			r.claim("drop_replicas_after")
 		},
-		status: func(s *report.Sources) { s.Backfills = n.region.History.Backfills },
-		close:  func() error { return n.links.Close() },
+		status: func(s *report.Sources) {
+			s.Backfills = n.region.History.Backfills
+			s.OutsideZone = n.region.Replicas.Outside
+		},
+		close: func() error { return n.links.Close() },
 	}
 }
 
@@ -90,7 +98,7 @@ func failoversPart(n *Node) part {
 }
 
 // maintenancePart does the region's background work for the shards that this node leads: standbys and failovers,
-// backfills, interrupted moves, and compaction.
+// backfills, unneeded replicas, interrupted moves, and compaction.
 func maintenancePart(n *Node) part {
 	return part{run: func(ctx context.Context) {
 		work := region.Background{Jobs: n.jobs, StandbyAfter: n.cfg.StandbyAfter}

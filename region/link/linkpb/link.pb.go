@@ -2310,7 +2310,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\"\x80\x01\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\x1a\x1dregion/querypb/replicas.proto\"\x80\x01\n" +
 	"\x0eConfirmRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2509,7 +2509,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
 	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
 	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints\x12\x1a\n" +
-	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\xee\f\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\xc3\r\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -2522,7 +2522,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06SignUp\x12\x1c.parley.log.v1.SignUpRequest\x1a\x1a.parley.log.v1.SignUpReply\x12>\n" +
 	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
-	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12A\n" +
+	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12S\n" +
+	"\x0fConfirmReplicas\x12 .parley.query.v1.ReplicasRequest\x1a\x1e.parley.query.v1.ReplicasReply\x12A\n" +
 	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12S\n" +
 	"\vRoomSigners\x12\".parley.link.v1.RoomSignersRequest\x1a .parley.link.v1.RoomSignersReply\x12D\n" +
 	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
@@ -2595,20 +2596,22 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
 	(*logpb.LoginRequest)(nil),         // 42: parley.log.v1.LoginRequest
 	(*logpb.SignUpRequest)(nil),        // 43: parley.log.v1.SignUpRequest
-	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 45: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 46: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 47: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 48: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 49: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 50: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 51: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 52: parley.log.v1.ConversationSnapshot
-	(*logpb.ListedRooms)(nil),          // 53: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 55: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 56: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 57: parley.query.v1.RecipientReply
+	(*querypb.ReplicasRequest)(nil),    // 44: parley.query.v1.ReplicasRequest
+	(*logpb.RoomsQuery)(nil),           // 45: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 46: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 47: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 48: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 49: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 50: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 51: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 52: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 53: parley.log.v1.ConversationSnapshot
+	(*querypb.ReplicasReply)(nil),      // 54: parley.query.v1.ReplicasReply
+	(*logpb.ListedRooms)(nil),          // 55: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 57: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 58: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 59: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	30, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2648,43 +2651,45 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	18, // 34: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
 	20, // 35: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
 	25, // 36: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	21, // 37: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	23, // 38: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 39: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	44, // 40: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	45, // 41: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 42: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 43: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	46, // 44: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	31, // 45: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	47, // 46: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	48, // 47: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	28, // 48: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 49: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 50: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 51: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 52: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	17, // 53: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	49, // 54: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	50, // 55: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	51, // 56: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	19, // 57: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	52, // 58: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	26, // 59: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	22, // 60: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	24, // 61: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 62: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	53, // 63: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 64: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	54, // 65: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	54, // 66: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	55, // 67: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 68: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	56, // 69: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	57, // 70: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	28, // 71: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	49, // [49:72] is the sub-list for method output_type
-	26, // [26:49] is the sub-list for method input_type
+	44, // 37: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
+	21, // 38: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	23, // 39: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 40: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	45, // 41: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	46, // 42: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 43: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 44: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	47, // 45: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	31, // 46: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	48, // 47: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	49, // 48: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	28, // 49: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 50: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 51: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 52: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 53: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	17, // 54: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	50, // 55: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	51, // 56: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	52, // 57: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	19, // 58: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	53, // 59: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	26, // 60: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	54, // 61: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
+	22, // 62: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	24, // 63: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 64: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	55, // 65: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 66: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	56, // 67: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	56, // 68: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	57, // 69: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 70: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	58, // 71: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	59, // 72: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	28, // 73: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	50, // [50:74] is the sub-list for method output_type
+	26, // [26:50] is the sub-list for method input_type
 	26, // [26:26] is the sub-list for extension type_name
 	26, // [26:26] is the sub-list for extension extendee
 	0,  // [0:26] is the sub-list for field type_name

@@ -23,29 +23,30 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Region_Read_FullMethodName           = "/parley.link.v1.Region/Read"
-	Region_Reached_FullMethodName        = "/parley.link.v1.Region/Reached"
-	Region_Compare_FullMethodName        = "/parley.link.v1.Region/Compare"
-	Region_Greet_FullMethodName          = "/parley.link.v1.Region/Greet"
-	Region_Home_FullMethodName           = "/parley.link.v1.Region/Home"
-	Region_FindBindings_FullMethodName   = "/parley.link.v1.Region/FindBindings"
-	Region_ServeLogin_FullMethodName     = "/parley.link.v1.Region/ServeLogin"
-	Region_SignUp_FullMethodName         = "/parley.link.v1.Region/SignUp"
-	Region_Page_FullMethodName           = "/parley.link.v1.Region/Page"
-	Region_Introduce_FullMethodName      = "/parley.link.v1.Region/Introduce"
-	Region_Arrived_FullMethodName        = "/parley.link.v1.Region/Arrived"
-	Region_Erase_FullMethodName          = "/parley.link.v1.Region/Erase"
-	Region_RoomSigners_FullMethodName    = "/parley.link.v1.Region/RoomSigners"
-	Region_Invite_FullMethodName         = "/parley.link.v1.Region/Invite"
-	Region_ListRooms_FullMethodName      = "/parley.link.v1.Region/ListRooms"
-	Region_ChangeRoom_FullMethodName     = "/parley.link.v1.Region/ChangeRoom"
-	Region_Confirm_FullMethodName        = "/parley.link.v1.Region/Confirm"
-	Region_Heard_FullMethodName          = "/parley.link.v1.Region/Heard"
-	Region_Remove_FullMethodName         = "/parley.link.v1.Region/Remove"
-	Region_Adopt_FullMethodName          = "/parley.link.v1.Region/Adopt"
-	Region_Search_FullMethodName         = "/parley.link.v1.Region/Search"
-	Region_ServeRecipient_FullMethodName = "/parley.link.v1.Region/ServeRecipient"
-	Region_Travel_FullMethodName         = "/parley.link.v1.Region/Travel"
+	Region_Read_FullMethodName            = "/parley.link.v1.Region/Read"
+	Region_Reached_FullMethodName         = "/parley.link.v1.Region/Reached"
+	Region_Compare_FullMethodName         = "/parley.link.v1.Region/Compare"
+	Region_Greet_FullMethodName           = "/parley.link.v1.Region/Greet"
+	Region_Home_FullMethodName            = "/parley.link.v1.Region/Home"
+	Region_FindBindings_FullMethodName    = "/parley.link.v1.Region/FindBindings"
+	Region_ServeLogin_FullMethodName      = "/parley.link.v1.Region/ServeLogin"
+	Region_SignUp_FullMethodName          = "/parley.link.v1.Region/SignUp"
+	Region_Page_FullMethodName            = "/parley.link.v1.Region/Page"
+	Region_Introduce_FullMethodName       = "/parley.link.v1.Region/Introduce"
+	Region_Arrived_FullMethodName         = "/parley.link.v1.Region/Arrived"
+	Region_ConfirmReplicas_FullMethodName = "/parley.link.v1.Region/ConfirmReplicas"
+	Region_Erase_FullMethodName           = "/parley.link.v1.Region/Erase"
+	Region_RoomSigners_FullMethodName     = "/parley.link.v1.Region/RoomSigners"
+	Region_Invite_FullMethodName          = "/parley.link.v1.Region/Invite"
+	Region_ListRooms_FullMethodName       = "/parley.link.v1.Region/ListRooms"
+	Region_ChangeRoom_FullMethodName      = "/parley.link.v1.Region/ChangeRoom"
+	Region_Confirm_FullMethodName         = "/parley.link.v1.Region/Confirm"
+	Region_Heard_FullMethodName           = "/parley.link.v1.Region/Heard"
+	Region_Remove_FullMethodName          = "/parley.link.v1.Region/Remove"
+	Region_Adopt_FullMethodName           = "/parley.link.v1.Region/Adopt"
+	Region_Search_FullMethodName          = "/parley.link.v1.Region/Search"
+	Region_ServeRecipient_FullMethodName  = "/parley.link.v1.Region/ServeRecipient"
+	Region_Travel_FullMethodName          = "/parley.link.v1.Region/Travel"
 )
 
 // RegionClient is the client API for Region service.
@@ -75,6 +76,8 @@ type RegionClient interface {
 	Introduce(ctx context.Context, in *IntroduceRequest, opts ...grpc.CallOption) (*logpb.ConversationSnapshot, error)
 	// Arrived returns how far the region has applied a user's move, and which of their conversations are complete there.
 	Arrived(ctx context.Context, in *ArrivedRequest, opts ...grpc.CallOption) (*ArrivedReply, error)
+	// ConfirmReplicas returns which of some conversations the caller can drop, because this region has all of them.
+	ConfirmReplicas(ctx context.Context, in *querypb.ReplicasRequest, opts ...grpc.CallOption) (*querypb.ReplicasReply, error)
 	// Erase deletes what the region has of a user's content.
 	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
 	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
@@ -238,6 +241,16 @@ func (c *regionClient) Arrived(ctx context.Context, in *ArrivedRequest, opts ...
 	return out, nil
 }
 
+func (c *regionClient) ConfirmReplicas(ctx context.Context, in *querypb.ReplicasRequest, opts ...grpc.CallOption) (*querypb.ReplicasReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(querypb.ReplicasReply)
+	err := c.cc.Invoke(ctx, Region_ConfirmReplicas_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *regionClient) Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(EraseReply)
@@ -388,6 +401,8 @@ type RegionServer interface {
 	Introduce(context.Context, *IntroduceRequest) (*logpb.ConversationSnapshot, error)
 	// Arrived returns how far the region has applied a user's move, and which of their conversations are complete there.
 	Arrived(context.Context, *ArrivedRequest) (*ArrivedReply, error)
+	// ConfirmReplicas returns which of some conversations the caller can drop, because this region has all of them.
+	ConfirmReplicas(context.Context, *querypb.ReplicasRequest) (*querypb.ReplicasReply, error)
 	// Erase deletes what the region has of a user's content.
 	Erase(context.Context, *EraseRequest) (*EraseReply, error)
 	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
@@ -455,6 +470,9 @@ func (UnimplementedRegionServer) Introduce(context.Context, *IntroduceRequest) (
 }
 func (UnimplementedRegionServer) Arrived(context.Context, *ArrivedRequest) (*ArrivedReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Arrived not implemented")
+}
+func (UnimplementedRegionServer) ConfirmReplicas(context.Context, *querypb.ReplicasRequest) (*querypb.ReplicasReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ConfirmReplicas not implemented")
 }
 func (UnimplementedRegionServer) Erase(context.Context, *EraseRequest) (*EraseReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Erase not implemented")
@@ -693,6 +711,24 @@ func _Region_Arrived_Handler(srv interface{}, ctx context.Context, dec func(inte
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).Arrived(ctx, req.(*ArrivedRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_ConfirmReplicas_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(querypb.ReplicasRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ConfirmReplicas(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ConfirmReplicas_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ConfirmReplicas(ctx, req.(*querypb.ReplicasRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -944,6 +980,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Arrived",
 			Handler:    _Region_Arrived_Handler,
+		},
+		{
+			MethodName: "ConfirmReplicas",
+			Handler:    _Region_ConfirmReplicas_Handler,
 		},
 		{
 			MethodName: "Erase",

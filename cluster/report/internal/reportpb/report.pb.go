@@ -1307,12 +1307,14 @@ type Shard struct {
 	Exports   []*Export `protobuf:"bytes,430,rep,name=exports,proto3" json:"exports,omitempty"` // only from the leader
 	// The node does not hold the shard. Nothing else is set but an empty format, without which a node that doesn't know
 	// this field would report the sender as outdated.
-	Absent        bool      `protobuf:"varint,431,opt,name=absent,proto3" json:"absent,omitempty"`
-	NonVoters     []string  `protobuf:"bytes,432,rep,name=non_voters,json=nonVoters,proto3" json:"non_voters,omitempty"` // those of voters that are catching up
-	Rollback      string    `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                   // how the shard knows that its disks were rolled back
-	Backfill      *Backfill `protobuf:"bytes,4400,opt,name=backfill,proto3" json:"backfill,omitempty"`                   // only from the leader, and only while there is work
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Absent           bool           `protobuf:"varint,431,opt,name=absent,proto3" json:"absent,omitempty"`
+	NonVoters        []string       `protobuf:"bytes,432,rep,name=non_voters,json=nonVoters,proto3" json:"non_voters,omitempty"`        // those of voters that are catching up
+	Rollback         string         `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                          // how the shard knows that its disks were rolled back
+	Backfill         *Backfill      `protobuf:"bytes,4400,opt,name=backfill,proto3" json:"backfill,omitempty"`                          // only from the leader, and only while there is work
+	OutsideZone      []*OutsideCopy `protobuf:"bytes,4600,rep,name=outside_zone,json=outsideZone,proto3" json:"outside_zone,omitempty"` // only from the leader; the first few
+	OutsideZoneCount uint64         `protobuf:"varint,4601,opt,name=outside_zone_count,json=outsideZoneCount,proto3" json:"outside_zone_count,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Shard) Reset() {
@@ -1427,6 +1429,20 @@ func (x *Shard) GetBackfill() *Backfill {
 		return x.Backfill
 	}
 	return nil
+}
+
+func (x *Shard) GetOutsideZone() []*OutsideCopy {
+	if x != nil {
+		return x.OutsideZone
+	}
+	return nil
+}
+
+func (x *Shard) GetOutsideZoneCount() uint64 {
+	if x != nil {
+		return x.OutsideZoneCount
+	}
+	return 0
 }
 
 // Backfill is the older history that a shard has yet to copy from other regions.
@@ -1689,6 +1705,67 @@ func (x *Backlog) GetMissing() uint64 {
 	return 0
 }
 
+// OutsideCopy is a pinned room whose events the region still has, although it has left the room's zone.
+type OutsideCopy struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Room          string                 `protobuf:"bytes,1,opt,name=room,proto3" json:"room,omitempty"`
+	Zone          string                 `protobuf:"bytes,2,opt,name=zone,proto3" json:"zone,omitempty"`
+	Why           string                 `protobuf:"bytes,3,opt,name=why,proto3" json:"why,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *OutsideCopy) Reset() {
+	*x = OutsideCopy{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *OutsideCopy) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*OutsideCopy) ProtoMessage() {}
+
+func (x *OutsideCopy) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use OutsideCopy.ProtoReflect.Descriptor instead.
+func (*OutsideCopy) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{21}
+}
+
+func (x *OutsideCopy) GetRoom() string {
+	if x != nil {
+		return x.Room
+	}
+	return ""
+}
+
+func (x *OutsideCopy) GetZone() string {
+	if x != nil {
+		return x.Zone
+	}
+	return ""
+}
+
+func (x *OutsideCopy) GetWhy() string {
+	if x != nil {
+		return x.Why
+	}
+	return ""
+}
+
 var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescriptor
 
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
@@ -1804,7 +1881,7 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\fslow_percent\x18\xdc\x01 \x01(\rR\vslowPercent\x12\x18\n" +
 	"\await_ms\x18\xdd\x01 \x01(\x04R\x06waitMs\x12\x13\n" +
 	"\x04hung\x18\xde\x01 \x01(\bR\x04hung\x12\x17\n" +
-	"\x06damage\x18\xdf\x01 \x01(\tR\x06damage\"\xbc\x03\n" +
+	"\x06damage\x18\xdf\x01 \x01(\tR\x06damage\"\xae\x04\n" +
 	"\x05Shard\x12\x16\n" +
 	"\x06leader\x18\x01 \x01(\tR\x06leader\x12\x16\n" +
 	"\x06voters\x18\x02 \x03(\tR\x06voters\x12\x18\n" +
@@ -1819,7 +1896,9 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"non_voters\x18\xb0\x03 \x03(\tR\tnonVoters\x12\x1b\n" +
 	"\brollback\x18\xe4\x19 \x01(\tR\brollback\x127\n" +
-	"\bbackfill\x18\xb0\" \x01(\v2\x1a.parley.report.v1.BackfillR\bbackfill\"g\n" +
+	"\bbackfill\x18\xb0\" \x01(\v2\x1a.parley.report.v1.BackfillR\bbackfill\x12A\n" +
+	"\foutside_zone\x18\xf8# \x03(\v2\x1d.parley.report.v1.OutsideCopyR\voutsideZone\x12-\n" +
+	"\x12outside_zone_count\x18\xf9# \x01(\x04R\x10outsideZoneCount\"g\n" +
 	"\bBackfill\x12$\n" +
 	"\rconversations\x18\x01 \x01(\x04R\rconversations\x12\x1f\n" +
 	"\vis_sweeping\x18\x02 \x01(\bR\n" +
@@ -1840,7 +1919,11 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"unrestored\x18\xe6\x10 \x01(\x04R\n" +
 	"unrestored\x12&\n" +
 	"\x0eunrestored_why\x18\xe7\x10 \x03(\tR\runrestoredWhy\x12\x19\n" +
-	"\amissing\x18\xe8\x10 \x01(\x04R\amissing2G\n" +
+	"\amissing\x18\xe8\x10 \x01(\x04R\amissing\"G\n" +
+	"\vOutsideCopy\x12\x12\n" +
+	"\x04room\x18\x01 \x01(\tR\x04room\x12\x12\n" +
+	"\x04zone\x18\x02 \x01(\tR\x04zone\x12\x10\n" +
+	"\x03why\x18\x03 \x01(\tR\x03why2G\n" +
 	"\x06Report\x12=\n" +
 	"\x04Tell\x12\x1d.parley.report.v1.TellRequest\x1a\x16.parley.report.v1.NodeB@Z>github.com/parley-chat/parley/cluster/report/internal/reportpbb\x06proto3"
 
@@ -1856,7 +1939,7 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 22)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
@@ -1879,7 +1962,8 @@ var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*Export)(nil),              // 18: parley.report.v1.Export
 	(*Format)(nil),              // 19: parley.report.v1.Format
 	(*Backlog)(nil),             // 20: parley.report.v1.Backlog
-	nil,                         // 21: parley.report.v1.RotationPart.CountsEntry
+	(*OutsideCopy)(nil),         // 21: parley.report.v1.OutsideCopy
+	nil,                         // 22: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	16, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
@@ -1897,21 +1981,22 @@ var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	2,  // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
 	5,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
 	6,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	21, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	22, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
 	11, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
 	13, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
 	19, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
 	20, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
 	18, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
 	17, // 21: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
-	20, // 22: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 23: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 24: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	24, // [24:25] is the sub-list for method output_type
-	23, // [23:24] is the sub-list for method input_type
-	23, // [23:23] is the sub-list for extension type_name
-	23, // [23:23] is the sub-list for extension extendee
-	0,  // [0:23] is the sub-list for field type_name
+	21, // 22: parley.report.v1.Shard.outside_zone:type_name -> parley.report.v1.OutsideCopy
+	20, // 23: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 24: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 25: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	25, // [25:26] is the sub-list for method output_type
+	24, // [24:25] is the sub-list for method input_type
+	24, // [24:24] is the sub-list for extension type_name
+	24, // [24:24] is the sub-list for extension extendee
+	0,  // [0:24] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -1926,7 +2011,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   22,
+			NumMessages:   23,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
