@@ -2,12 +2,15 @@ package inventory
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/replicas"
 )
 
 const (
@@ -15,6 +18,8 @@ const (
 	maxEvents = 1_000_000
 	// pageSize and pageBytes bound one read of the log.
 	pageSize, pageBytes = 1000, 4 << 20
+	// explainTimeout is how long the other regions may take to say why a replica has to stay.
+	explainTimeout = 5 * time.Second
 )
 
 // holdings is what a region's log contains about a subject.
@@ -25,6 +30,10 @@ type holdings struct {
 	ownEvents     int // the events that this region accepted itself, and therefore exports
 	files         map[string]struct{}
 	view          *state.View // only set for a room
+
+	kept      string    // until when or why a room's unneeded replica stays
+	unneeded  int       // how many of a user's conversations are unneeded replicas with the user's events
+	keptUntil time.Time // when the last of their grace periods ends; zero for never
 
 	read        int // number of events read, by any author
 	isTruncated bool
@@ -67,6 +76,18 @@ func (h *holdings) addRoom(ctx context.Context, r *region.Region, conv event.Con
 		h.role = guestRole(r, guestsFrom)
 	}
 
+	switch {
+	case r.Replicas.IsOutsideZone(h.view):
+		h.role = "copy outside its zone"
+	case h.view.IsKept:
+		h.role = "keeper of the empty room"
+	}
+	if r.Replicas.IsUnneeded(h.view) {
+		ctx, cancel := context.WithTimeout(ctx, explainTimeout)
+		defer cancel()
+		h.kept = r.Replicas.Explain(ctx, h.view)
+	}
+
 	return h.addEvents(ctx, r, conv, "")
 }
 
@@ -79,7 +100,7 @@ func (h *holdings) addUser(ctx context.Context, r *region.Region, user string) e
 				return err
 			}
 			for _, conv := range convs {
-				if err := h.addEvents(ctx, r, conv, user); err != nil {
+				if err := h.addEventsOf(ctx, r, conv, user); err != nil {
 					return err
 				}
 				after = conv
@@ -108,6 +129,25 @@ func (h *holdings) addUser(ctx context.Context, r *region.Region, user string) e
 		h.role = "name and home region"
 	}
 	return err
+}
+
+// addEventsOf adds a user's events in a conversation, and notes whether the region is going to drop them.
+func (h *holdings) addEventsOf(ctx context.Context, r *region.Region, conv event.Conv, user string) error {
+	before := h.events
+	if err := h.addEvents(ctx, r, conv, user); err != nil || h.events == before {
+		return err
+	}
+
+	v, err := r.ShardOf(conv).Conversation(ctx, conv)
+	if v == nil || !r.Replicas.IsUnneeded(v) {
+		return err
+	}
+
+	h.unneeded++
+	if until := r.Replicas.KeptUntil(v); until.After(h.keptUntil) {
+		h.keptUntil = until
+	}
+	return nil
 }
 
 // guestRole says why a region has data of users whose homes are other regions.
@@ -165,11 +205,26 @@ func (h *holdings) addEvents(ctx context.Context, r *region.Region, conv event.C
 func (h *holdings) String() string {
 	switch {
 	case h.conversations > 0:
-		return h.role + ": " + count(h.events, "event") + " in " + count(h.conversations, "conversation")
+		return h.role + ": " + count(h.events, "event") + " in " + count(h.conversations, "conversation") +
+			h.describeUnneeded()
+	case h.kept != "":
+		return h.role + ": " + count(h.events, "event") + ", " + h.kept
 	case h.events > 0:
 		return h.role + ": " + count(h.events, "event")
 	case h.view != nil:
 		return h.role + ": name and members"
 	}
 	return h.role
+}
+
+// describeUnneeded returns a clause about a user's unneeded replicas, or "" if there are none.
+func (h *holdings) describeUnneeded() string {
+	switch {
+	case h.unneeded == 0:
+		return ""
+	case h.keptUntil.IsZero():
+		return fmt.Sprintf(" (%d no longer needed, kept because drop_replicas_after is 0)", h.unneeded)
+	}
+	return fmt.Sprintf(" (%d no longer needed, kept until at least %s)",
+		h.unneeded, h.keptUntil.UTC().Format(replicas.TimeFormat))
 }

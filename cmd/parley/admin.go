@@ -83,6 +83,7 @@ func adminGroups(api *admin.Client) []commandGroup {
 		}},
 		{"Data", []*cobra.Command{
 			newBackup(api),
+			newDropReplicas(api),
 			newErase(api),
 			newExport(api),
 			newImport(api),

@@ -36,6 +36,7 @@ var routes = []route{
 	statusRoute,
 	finalizeUpgradeRoute,
 	adoptDatabaseRoute,
+	dropReplicasRoute,
 	votersRoute,
 	partitionsRoute,
 	databaseRowsRoute,

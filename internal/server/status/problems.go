@@ -55,6 +55,7 @@ func Problems(s *admin.Status) []Problem {
 
 	l.addDatabaseErrors(s)
 	l.addStorage(s)
+	l.addOutsideZone(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
 	l.addBackfill(s)

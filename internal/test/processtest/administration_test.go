@@ -44,6 +44,7 @@ func testAdministrationOfAllRegions(t *testing.T, d *devProcess) {
 	d.adminPrints(t, 0, `ROLE\nstaff-bea +eu-west +owner\nstaff-cy .* member\n$`, "members", "--room", room.ID.String())
 	d.adminPrints(t, 0, `doesn't exist`, "members", "--room", direct.ID.String())
 	d.adminPrints(t, 0, `STANDBY\n(\S+ +3/3 +\d+ +2/2 +-\n){3}`, "regions")
+	d.adminPrints(t, 0, `^nothing to drop\n$`, "drop-replicas")
 	d.adminPrints(t, 1, `closed|session`, "disconnect", "--user", "staff-cy")
 	d.adminPrints(t, 2, `eu-west +loopback +operator +/disconnect +{"user":"staff-cy"} +ok\n`,
 		"audit", "--search", "staff")

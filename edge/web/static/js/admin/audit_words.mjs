@@ -3,6 +3,7 @@
 /** @type {Record<string, string>} by route; any other is shown as it is */
 const ACTIONS = {
   '/adopt-database': 'Change database',
+  '/drop-replicas': 'Drop unneeded copies',
   '/bind': 'Bind sign-in identity',
   '/bots': 'Create bot',
   '/copy': 'Back up messages',
