@@ -89,12 +89,7 @@ func TestUpgradeBackfillsOnlyTheCurrentReplicas(t *testing.T) {
 		require.Empty(t, w.bb.localTexts(current))
 		require.False(t, w.bb.isBackfilling())
 
-		w.bb.nodes.EntryVersion = 0
-		w.bb.restart()
-		w.WaitUntil("bb is finalized", func(ctx context.Context) error {
-			_, err := w.bb.nodes.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
+		w.bb.finalize()
 		w.bb.waitForBackfills()
 		require.Equal(t, "ann0 ann1", w.bb.localTexts(current))
 		require.Empty(t, w.bb.localTexts(former))
@@ -253,7 +248,8 @@ func TestPinnedRoomIsBackfilledOnlyWhileTheRegionHoldsItsZone(t *testing.T) {
 		w.bb.nodes.Configure = func(c *config.Config) { c.Zones = nil }
 		w.bb.nodes.Nodes[0].SetTightDisk(false)
 		w.bb.start()
-		w.bb.waitForBackfillProblem("zone")
+		w.Eventually("status says why", func() bool { return strings.Contains(w.bb.problems(), "outside its zone") })
+		w.bb.waitForBackfills()
 		require.Empty(t, w.bb.localTexts(pinned))
 
 		w.bb.nodes.Configure = nil

@@ -483,3 +483,11 @@ func TestRegionWithTheLastCopyOfContentIsNotRemoved(t *testing.T) {
 		d.waitForRows("bb", allTexts...)
 	})
 }
+
+// countMessages returns a function for waitFor that counts a room's messages in a region's partition.
+func (d *oldDump) countMessages(region string, r *room) func(context.Context) ([]string, error) {
+	return func(ctx context.Context) ([]string, error) {
+		return d.query(ctx, "SELECT count(*)::text FROM events WHERE region = $1 AND conv = $2 AND kind = 'message'",
+			region, r.id)
+	}
+}

@@ -194,6 +194,17 @@ func (s *site) restart() {
 	s.start()
 }
 
+// finalize restarts a region that had an earlier entry version, and finalizes its upgrade.
+func (s *site) finalize() {
+	s.t.Helper()
+	s.nodes.EntryVersion = 0
+	s.restart()
+	s.w.WaitUntil(s.Name()+" is finalized", func(ctx context.Context) error {
+		_, err := s.nodes.Admin().FinalizeUpgrade(ctx)
+		return err
+	})
+}
+
 // destroy stops the region, and deletes its commit log.
 func (s *site) destroy() {
 	s.t.Helper()

@@ -37,7 +37,7 @@ type Node struct {
 	// Clock is the machine's wall clock.
 	Clock clock.Settable
 
-	hasTightDisk atomic.Pointer[bool] // nil until SetTightDisk is called
+	reserves atomic.Pointer[float64] // nil until SetFreeReserves
 
 	region   *Region
 	ip       string
@@ -216,11 +216,18 @@ func (n *Node) config() *config.Config {
 }
 
 // SetTightDisk sets whether the node reports too little disk space for the backfills that nothing depends on.
-func (n *Node) SetTightDisk(isTight bool) { n.hasTightDisk.Store(&isTight) }
+func (n *Node) SetTightDisk(isTight bool) { n.SetFreeReserves(reservesIf(isTight)) }
+
+// SetFreeReserves sets the free disk space that the node reports, in multiples of log.reserve_bytes.
+func (n *Node) SetFreeReserves(reserves float64) { n.reserves.Store(&reserves) }
 
 // freeReserves stands in for the machine's free disk space.
 func (n *Node) freeReserves() float64 {
-	if *cmp.Or(n.hasTightDisk.Load(), &n.region.world.cfg.HasTightDisks) {
+	return *cmp.Or(n.reserves.Load(), new(reservesIf(n.region.world.cfg.HasTightDisks)))
+}
+
+func reservesIf(isTight bool) float64 {
+	if isTight {
 		return 4
 	}
 	return 50
