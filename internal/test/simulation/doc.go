@@ -17,7 +17,8 @@
 //     it. Any region serves the file.
 //   - summaries-match: Unread counts, thread lists, activity and search agree with the history that the user reads.
 //   - stores-are-right: What each region stores obeys the invariants under "Regions" in the architecture page. Its
-//     tables have its members and messages, and its file storage keeps the files of the users whom it may serve.
+//     tables have its members and messages, and its file storage keeps the files of the users whom it may serve. After
+//     a short grace period, it has dropped the replicas that it doesn't need.
 //   - in-order: No client has received an event twice, out of order or after a gap. An event sorts after everything
 //     that its sender's connection had seen.
 //   - delivered-live: A connected member receives every event as a frame, unless the protocol allows a gap. Without a

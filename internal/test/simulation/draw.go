@@ -51,6 +51,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawData(seed)
 	d.drawStalls(seed)
 	d.drawDatabaseLayout(seed)
+	d.drawGrace(seed)
 	return d.s
 }
 

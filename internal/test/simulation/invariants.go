@@ -22,6 +22,7 @@ var invariants = []struct {
 	{"If several events have the same sender and idempotency key", (*audit).checkDuplicates},
 	{"A region outside a pinned room's zone stores nothing", (*audit).checkOutsideZone},
 	{"A region without members may have a stale copy", (*audit).checkStaleCopies},
+	{"A region drops a replica only", (*audit).checkLastCopies},
 	{"Deletions and leaves also reach former replicas", (*audit).checkFormerReplicas},
 }
 

@@ -21,6 +21,7 @@ func (r *run) checkPromises() {
 	if r.checkObservations() != nil {
 		return
 	}
+	r.checkDrops()
 	r.reportLasting(r.checkStatus)
 	r.checkZone() // the observations have downloaded files
 	r.checkDeliveries(r.authority())

@@ -194,6 +194,9 @@ func (r *run) worldConfig() worldtest.Config {
 			if s.has("travel") {
 				c.Homes.Period = state.DaysPerPeriod * travelDay
 			}
+			if s.HasShortGrace {
+				c.DropReplicasAfter = shortGrace
+			}
 			c.Log.Keep = s.keep()
 			if s.HasDatabase {
 				c.Store.URL = r.urlForNodes(r.databases.of[c.Region].url)

@@ -41,6 +41,8 @@ type Scenario struct {
 	HasOwnDatabases bool
 	// HasTightDisks pauses the backfills in the background, so that replicas that begin late stay partial.
 	HasTightDisks bool
+	// HasShortGrace makes regions drop unneeded replicas after shortGrace, instead of a week.
+	HasShortGrace bool
 	Limits        map[string]int32 // the values of knobs, by name
 	Users         []User
 	Steps         []Step
@@ -98,6 +100,9 @@ func (s *Scenario) String() string {
 	}
 	if s.HasTightDisks {
 		line("tight-disks")
+	}
+	if s.HasShortGrace {
+		line("short-grace")
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(s.Limits)) {
@@ -164,6 +169,8 @@ func (s *Scenario) parseLine(first string, rest []string) (err error) {
 		}
 	case "tight-disks":
 		s.HasTightDisks = true
+	case "short-grace":
+		s.HasShortGrace = true
 	case "limit":
 		return s.parseLimit(rest)
 	case "user":

@@ -70,6 +70,8 @@ var (
 	stakeCompacted        = newStake(regionsAgree, "a region dropped rows that another one hadn't read")
 	stakeExpired          = newStake(deletedForGood, "a message expired")
 	stakeFormerReplica    = newStake(deletedForGood, "a former replica had a deleted message")
+	stakeDropped          = newStake(storesAreRight, "a replica's grace period ended")
+	stakeLastCopy         = newStake(exactlyOnce, "a room stayed empty beyond the grace period")
 	stakeStandby          = newStake(storesAreRight, "only a standby's user needed a replica")
 	stakeRemoved          = newStake(movesAreInvisible, "a region was removed")
 	stakeInterrupted      = newStake(movesAreInvisible, "a removal was interrupted")
