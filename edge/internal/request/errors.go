@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -37,6 +38,9 @@ func refusal(code state.Code, format string, args ...any) error {
 	return &state.Refusal{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
+// temporaryRefusals are the refusals after which a client is to try again.
+var temporaryRefusals = []state.Code{state.Moved, state.BacklogFull, state.NotBackfilled}
+
 // errorFrame returns the response for a handler's error. Only a state.Refusal or a feature.Error reaches the client
 // with its own message.
 func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error {
@@ -51,13 +55,13 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 			`Can't look up "%s" while a region is unreachable. Check the username, or try again later.`,
 			unconfirmed.Name))
 		e.Reason = wire.ReasonName
-	case errors.As(err, &refused) && refused.Code != state.Moved && refused.Code != state.BacklogFull:
+	case errors.As(err, &refused) && !slices.Contains(temporaryRefusals, refused.Code):
 		e.Code = string(refused.Code)
 		e.Message = refused.Message
 	case errors.As(err, &missing):
 		e.Code = wire.CodeUnsupported
 		e.Message = missing.Sentence()
-	case errors.Is(err, history.ErrOutOfReach):
+	case errors.Is(err, history.ErrOutOfReach), refused != nil && refused.Code == state.NotBackfilled:
 		s.Log.Info("request failed temporarily", "err", err)
 		e = unavailableIn(id, conv, "Older messages are temporarily unavailable.")
 		e.Reason = wire.ReasonHistory

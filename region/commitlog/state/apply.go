@@ -50,6 +50,8 @@ const (
 	// BacklogFull means that the log cannot store more until the database catches up, or its disk has space again. A
 	// log that was rolled back also returns this code, until it is recovered.
 	BacklogFull Code = "full"
+	// NotBackfilled means that the request needs an event that is still being copied here. Clients get unavailable.
+	NotBackfilled Code = "not_backfilled"
 	// WrongPosition means that the log is not at the position from which a batch, a backfill or a report of
 	// measurements continues. Clients never get it.
 	WrongPosition Code = "void"

@@ -167,10 +167,14 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 		return refuse(Forbidden, "Room changes can't be edited or deleted.").Refusal, nil
 	}
 
-	// Without a target, the event is below the history start. No user whose home is this region has written such an
-	// event.
+	// Without a target, the event is below the history start. If a user of this region may have written such an event,
+	// its backfill was requested.
 	isAuthor := target != nil && target.From == e.From && !target.ServerMade()
+	mayBeAuthor := target == nil && c.needsBackfill && t.version >= versionAwaitedAuthors
+	needsAuthor := e.Kind == event.KindEdit || (e.Kind == event.KindDelete && member.GetRole() != event.RoleOwner)
 	switch {
+	case needsAuthor && mayBeAuthor:
+		return refuse(NotBackfilled, "message %s is still being copied to this region", e.Ref).Refusal, nil
 	case e.Kind == event.KindEdit && !isAuthor:
 		return refuse(Forbidden, "You can only edit your own messages.").Refusal, nil
 	case e.Kind == event.KindEdit && t.isCall(target):
@@ -182,7 +186,7 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 		// Deleting the message would not delete an edit of an edit.
 		return refuse(BadRequest, "ref: %s is itself an edit: want the original event, %s",
 			e.Ref, target.Ref).Refusal, nil
-	case e.Kind == event.KindDelete && !isAuthor && member.GetRole() != event.RoleOwner:
+	case needsAuthor && !isAuthor:
 		return refuse(Forbidden, "Only the author or a room owner can delete this message.").Refusal, nil
 	case e.Kind == event.KindDelete && target != nil && target.ServerMade():
 		return refuse(Forbidden, "Join and leave notices can't be deleted.").Refusal, nil

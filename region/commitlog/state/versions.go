@@ -320,4 +320,7 @@ const (
 	// VersionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after a
 	// grace period: see replica_grace.go.
 	VersionGrace = 10
+	// versionAwaitedAuthors is the first version that asks a user to retry a change of a message that is still being
+	// backfilled, and may be theirs.
+	versionAwaitedAuthors = 10
 )
