@@ -164,10 +164,16 @@ func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, err
 		Query:   Query{Limit: knob.BackfillEvents.Or(maxCopyEvents), Bytes: maxCopyBytes},
 		Purpose: ForBackfill,
 	})
-	if !h.peers.IsRemoved(c.HistoryRegion) {
-		if page, err := h.remote.Page(ctx, c.HistoryRegion, c.ID, q); err != nil || reachesUpto(page, c.HistoryStart) {
-			return page, err
-		}
+	if h.peers.IsRemoved(c.HistoryRegion) {
+		return h.pageFromAllRegions(ctx, c.ID, q)
+	}
+
+	page, err := h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
+	if err != nil {
+		return h.backfillFromStandIn(ctx, c, q, err)
+	}
+	if reachesUpto(page, c.HistoryStart) {
+		return page, nil
 	}
 	return h.pageFromAllRegions(ctx, c.ID, q)
 }

@@ -48,6 +48,7 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Request, read pa
 	}
 	page, err := read(p, ctx, sh, c, q)
 	page.IsFromReplica = c.NeedsReplica && c.Head.Covers(q.Upto)
+	page.HasWholeHistory = len(c.HistoryStart) == 0
 	return page, err
 }
 

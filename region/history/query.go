@@ -79,6 +79,8 @@ type Page struct {
 	Skipped []event.ID
 	// IsFromReplica means that the region considers its replica current, and that its heads cover Query.Upto.
 	IsFromReplica bool
+	// HasWholeHistory means that the region has no history start. Releases up to 1.2.0 don't say.
+	HasWholeHistory bool
 	// AwaitsDump means that a page ForBackfill lacks content that an operator may still restore from a dump.
 	AwaitsDump bool
 }

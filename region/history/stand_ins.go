@@ -16,9 +16,9 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// While a history region doesn't respond, people read from another replica. A former replica may have missed deletions,
-// so both regions must consider the replica current, and its heads must cover this region's history start. It then has
-// the deletions below that start, and this region has those above.
+// While a history region doesn't respond, people and backfills read from another replica. A former replica may have
+// missed deletions, so both regions must consider the replica current, and its heads must cover this region's history
+// start. It then has the deletions below that start, and this region has those above.
 
 // standInDelay is how long a region may stall before the next one is asked too. That one can still answer in time.
 const standInDelay = regionPatience / 2
@@ -111,6 +111,19 @@ func (h *History) readFromStandIn(ctx context.Context, region string, conv event
 		return Page{}, err
 	}
 	return page, h.dropDeletedPreviews(ctx, conv, page.Threads)
+}
+
+// backfillFromStandIn reads the next page of a backfill from the nearest other replica that is current and complete. If
+// there is none, it returns the failure of the history region.
+func (h *History) backfillFromStandIn(ctx context.Context, c *state.View, q Request, failure error) (Page, error) {
+	q.LocalOnly = true
+	for _, region := range h.otherReplicas(c, nil) {
+		page, err := h.remote.Page(ctx, region, c.ID, q)
+		if err == nil && page.IsFromReplica && page.HasWholeHistory && reachesUpto(page, c.HistoryStart) {
+			return page, nil
+		}
+	}
+	return Page{}, failure
 }
 
 // searchStandIns searches each of q.Convs in its nearest other replica that responds. The result is incomplete, because

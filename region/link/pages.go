@@ -114,10 +114,11 @@ func (p *peer) readPage(ctx context.Context, conv event.Conv, q history.Request)
 	}
 
 	page := history.Page{
-		More:          reply.GetMore(),
-		IsCut:         reply.GetIsCut(),
-		IsFromReplica: reply.GetIsFromReplica(),
-		Thread:        event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
+		More:            reply.GetMore(),
+		IsCut:           reply.GetIsCut(),
+		IsFromReplica:   reply.GetIsFromReplica(),
+		HasWholeHistory: reply.GetHasWholeHistory(),
+		Thread:          event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
 		BeforeAt: event.Place{
 			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
 			Origin: reply.GetBeforeOrigin(),
@@ -177,21 +178,22 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	}
 
 	reply := &linkpb.PageReply{
-		More:          page.More,
-		IsCut:         page.IsCut,
-		IsFromReplica: page.IsFromReplica,
-		AwaitsDump:    &page.AwaitsDump,
-		WorkMicros:    time.Since(start).Microseconds(),
-		BeforeTs:      page.BeforeAt.Stamp.Packed(),
-		BeforeN:       uint32(page.BeforeAt.Stamp.N),
-		BeforeOrigin:  page.BeforeAt.Origin,
-		Events:        make([]*logpb.Event, len(page.Events)),
-		ThreadOrigin:  page.Thread.Origin,
-		ThreadSeq:     page.Thread.Seq,
-		Replies:       page.ReplyCounts(),
-		Threads:       page.Threads,
-		Select:        q.GetSelect(),
-		Changes:       state.EncodeChanges(page.Changes),
+		More:            page.More,
+		IsCut:           page.IsCut,
+		IsFromReplica:   page.IsFromReplica,
+		HasWholeHistory: page.HasWholeHistory,
+		AwaitsDump:      &page.AwaitsDump,
+		WorkMicros:      time.Since(start).Microseconds(),
+		BeforeTs:        page.BeforeAt.Stamp.Packed(),
+		BeforeN:         uint32(page.BeforeAt.Stamp.N),
+		BeforeOrigin:    page.BeforeAt.Origin,
+		Events:          make([]*logpb.Event, len(page.Events)),
+		ThreadOrigin:    page.Thread.Origin,
+		ThreadSeq:       page.Thread.Seq,
+		Replies:         page.ReplyCounts(),
+		Threads:         page.Threads,
+		Select:          q.GetSelect(),
+		Changes:         state.EncodeChanges(page.Changes),
 	}
 	for i, e := range page.Events {
 		reply.Events[i] = logpb.FromEvent(e)

@@ -1546,24 +1546,25 @@ func (x *PageRequest) GetReader() string {
 }
 
 type PageReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
-	More          bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
-	BeforeTs      int64                  `protobuf:"varint,3,opt,name=before_ts,json=beforeTs,proto3" json:"before_ts,omitempty"`
-	BeforeN       uint32                 `protobuf:"varint,4,opt,name=before_n,json=beforeN,proto3" json:"before_n,omitempty"`
-	BeforeOrigin  string                 `protobuf:"bytes,5,opt,name=before_origin,json=beforeOrigin,proto3" json:"before_origin,omitempty"`
-	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread; earlier versions know no threads
-	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
-	Replies       []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
-	Threads       []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
-	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested, unless an earlier version has ignored it
-	Changes       []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
-	IsCut         bool                   `protobuf:"varint,4000,opt,name=is_cut,json=isCut,proto3" json:"is_cut,omitempty"`                           // as in history.Page
-	IsFromReplica bool                   `protobuf:"varint,4001,opt,name=is_from_replica,json=isFromReplica,proto3" json:"is_from_replica,omitempty"` // as in history.Page
-	AwaitsDump    *bool                  `protobuf:"varint,4002,opt,name=awaits_dump,json=awaitsDump,proto3,oneof" json:"awaits_dump,omitempty"`      // as in history.Page; releases up to 1.1.0 don't say
-	WorkMicros    int64                  `protobuf:"varint,4003,opt,name=work_micros,json=workMicros,proto3" json:"work_micros,omitempty"`            // how long the region took to prepare the page
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Events          []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
+	More            bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
+	BeforeTs        int64                  `protobuf:"varint,3,opt,name=before_ts,json=beforeTs,proto3" json:"before_ts,omitempty"`
+	BeforeN         uint32                 `protobuf:"varint,4,opt,name=before_n,json=beforeN,proto3" json:"before_n,omitempty"`
+	BeforeOrigin    string                 `protobuf:"bytes,5,opt,name=before_origin,json=beforeOrigin,proto3" json:"before_origin,omitempty"`
+	ThreadOrigin    string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread; earlier versions know no threads
+	ThreadSeq       uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
+	Replies         []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
+	Threads         []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
+	Select          uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested, unless an earlier version has ignored it
+	Changes         []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
+	IsCut           bool                   `protobuf:"varint,4000,opt,name=is_cut,json=isCut,proto3" json:"is_cut,omitempty"`                                 // as in history.Page
+	IsFromReplica   bool                   `protobuf:"varint,4001,opt,name=is_from_replica,json=isFromReplica,proto3" json:"is_from_replica,omitempty"`       // as in history.Page
+	AwaitsDump      *bool                  `protobuf:"varint,4002,opt,name=awaits_dump,json=awaitsDump,proto3,oneof" json:"awaits_dump,omitempty"`            // as in history.Page; releases up to 1.1.0 don't say
+	HasWholeHistory bool                   `protobuf:"varint,4600,opt,name=has_whole_history,json=hasWholeHistory,proto3" json:"has_whole_history,omitempty"` // as in history.Page
+	WorkMicros      int64                  `protobuf:"varint,4003,opt,name=work_micros,json=workMicros,proto3" json:"work_micros,omitempty"`                  // how long the region took to prepare the page
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *PageReply) Reset() {
@@ -1690,6 +1691,13 @@ func (x *PageReply) GetIsFromReplica() bool {
 func (x *PageReply) GetAwaitsDump() bool {
 	if x != nil && x.AwaitsDump != nil {
 		return *x.AwaitsDump
+	}
+	return false
+}
+
+func (x *PageReply) GetHasWholeHistory() bool {
+	if x != nil {
+		return x.HasWholeHistory
 	}
 	return false
 }
@@ -2442,7 +2450,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\apurpose\x18\xa0\x1f \x01(\rH\x00R\apurpose\x88\x01\x01\x12\x17\n" +
 	"\x06reader\x18\xb0\" \x01(\tR\x06readerB\n" +
 	"\n" +
-	"\b_purpose\"\xa7\x04\n" +
+	"\b_purpose\"\xd4\x04\n" +
 	"\tPageReply\x12,\n" +
 	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
@@ -2459,7 +2467,8 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x06is_cut\x18\xa0\x1f \x01(\bR\x05isCut\x12'\n" +
 	"\x0fis_from_replica\x18\xa1\x1f \x01(\bR\risFromReplica\x12%\n" +
 	"\vawaits_dump\x18\xa2\x1f \x01(\bH\x00R\n" +
-	"awaitsDump\x88\x01\x01\x12 \n" +
+	"awaitsDump\x88\x01\x01\x12+\n" +
+	"\x11has_whole_history\x18\xf8# \x01(\bR\x0fhasWholeHistory\x12 \n" +
 	"\vwork_micros\x18\xa3\x1f \x01(\x03R\n" +
 	"workMicrosB\x0e\n" +
 	"\f_awaits_dump\"V\n" +

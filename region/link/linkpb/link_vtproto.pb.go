@@ -1620,6 +1620,20 @@ func (m *PageReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.HasWholeHistory {
+		i--
+		if m.HasWholeHistory {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x9f
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.WorkMicros != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.WorkMicros))
 		i--
@@ -3064,6 +3078,9 @@ func (m *PageReply) SizeVT() (n int) {
 	}
 	if m.WorkMicros != 0 {
 		n += 3 + protohelpers.SizeOfVarint(uint64(m.WorkMicros))
+	}
+	if m.HasWholeHistory {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -7625,6 +7642,26 @@ func (m *PageReply) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 4600:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasWholeHistory", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.HasWholeHistory = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
