@@ -52,8 +52,8 @@ Tables:
                      is "unused" can be retired
   BACKFILL           conversations that still lack their older messages
   SEARCH INDEX       messages in each voter's index; one that is "40% built" lacks older messages
-  STANDBY            the region that takes over if this one is lost, and the number of users whose
-                     conversations it has or is copying
+  STANDBY            the region that takes over if this one is lost, the number of users whose
+                     conversations it has or is copying, and how much of their history it lacks
   MISROUTED NETWORK  clients that GeoDNS sent here in the last 12 to 24 hours although another
                      region is clearly closer; they have switched to it automatically
 

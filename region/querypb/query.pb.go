@@ -31,6 +31,7 @@ const (
 	InventoryQuery_INVITATIONS   InventoryQuery_Part = 1
 	InventoryQuery_USERS         InventoryQuery_Part = 2
 	InventoryQuery_UNNEEDED      InventoryQuery_Part = 3 // the conversations that have no member here, are pinned to another zone, or have a grace period
+	InventoryQuery_BACKFILLS     InventoryQuery_Part = 4 // the conversations whose backfill was requested
 )
 
 // Enum value maps for InventoryQuery_Part.
@@ -40,12 +41,14 @@ var (
 		1: "INVITATIONS",
 		2: "USERS",
 		3: "UNNEEDED",
+		4: "BACKFILLS",
 	}
 	InventoryQuery_Part_value = map[string]int32{
 		"CONVERSATIONS": 0,
 		"INVITATIONS":   1,
 		"USERS":         2,
 		"UNNEEDED":      3,
+		"BACKFILLS":     4,
 	}
 )
 
@@ -1250,6 +1253,7 @@ type InventoryQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Part          InventoryQuery_Part    `protobuf:"varint,1,opt,name=part,proto3,enum=parley.query.v1.InventoryQuery_Part" json:"part,omitempty"`
 	Remaining     []string               `protobuf:"bytes,2,rep,name=remaining,proto3" json:"remaining,omitempty"` // with USERS: leave out those whose home is one of these regions
+	Home          string                 `protobuf:"bytes,4601,opt,name=home,proto3" json:"home,omitempty"`        // with BACKFILLS: only those with a member whose home is this region
 	Zones         []string               `protobuf:"bytes,4600,rep,name=zones,proto3" json:"zones,omitempty"`      // with UNNEEDED: those that the region holds
 	Start         []byte                 `protobuf:"bytes,4,opt,name=start,proto3" json:"start,omitempty"`         // as in Inventory.next; empty for the first page
 	unknownFields protoimpl.UnknownFields
@@ -1300,6 +1304,13 @@ func (x *InventoryQuery) GetRemaining() []string {
 	return nil
 }
 
+func (x *InventoryQuery) GetHome() string {
+	if x != nil {
+		return x.Home
+	}
+	return ""
+}
+
 func (x *InventoryQuery) GetZones() []string {
 	if x != nil {
 		return x.Zones
@@ -1317,7 +1328,7 @@ func (x *InventoryQuery) GetStart() []byte {
 // Inventory is the answer to an InventoryQuery.
 type Inventory struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// The replicas that lack events or content, with id, history_region and missing_row. Or else the UNNEEDED ones.
+	// The replicas that lack events or content, with id, history_region and missing_row. Or else those of another part.
 	Conversations []*View             `protobuf:"bytes,1,rep,name=conversations,proto3" json:"conversations,omitempty"`
 	Lost          []*LostCount        `protobuf:"bytes,2,rep,name=lost,proto3" json:"lost,omitempty"`
 	Invitations   []*logpb.Invitation `protobuf:"bytes,3,rep,name=invitations,proto3" json:"invitations,omitempty"`
@@ -4208,17 +4219,19 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04best\x18\x04 \x01(\bR\x04best\x12\x14\n" +
 	"\x05after\x18\x05 \x01(\fR\x05after\x12\x14\n" +
 	"\x05limit\x18\x06 \x01(\rR\x05limit\x12$\n" +
-	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xda\x01\n" +
+	"\rasked_regions\x18\x9e\x05 \x03(\tR\faskedRegions\"\xfe\x01\n" +
 	"\x0eInventoryQuery\x128\n" +
 	"\x04part\x18\x01 \x01(\x0e2$.parley.query.v1.InventoryQuery.PartR\x04part\x12\x1c\n" +
-	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x15\n" +
+	"\tremaining\x18\x02 \x03(\tR\tremaining\x12\x13\n" +
+	"\x04home\x18\xf9# \x01(\tR\x04home\x12\x15\n" +
 	"\x05zones\x18\xf8# \x03(\tR\x05zones\x12\x14\n" +
-	"\x05start\x18\x04 \x01(\fR\x05start\"C\n" +
+	"\x05start\x18\x04 \x01(\fR\x05start\"R\n" +
 	"\x04Part\x12\x11\n" +
 	"\rCONVERSATIONS\x10\x00\x12\x0f\n" +
 	"\vINVITATIONS\x10\x01\x12\t\n" +
 	"\x05USERS\x10\x02\x12\f\n" +
-	"\bUNNEEDED\x10\x03\"\xaf\x02\n" +
+	"\bUNNEEDED\x10\x03\x12\r\n" +
+	"\tBACKFILLS\x10\x04\"\xaf\x02\n" +
 	"\tInventory\x12;\n" +
 	"\rconversations\x18\x01 \x03(\v2\x15.parley.query.v1.ViewR\rconversations\x12.\n" +
 	"\x04lost\x18\x02 \x03(\v2\x1a.parley.query.v1.LostCountR\x04lost\x12;\n" +

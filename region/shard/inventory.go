@@ -9,7 +9,7 @@ import (
 	"github.com/parley-chat/parley/region/querypb"
 )
 
-// Inventory returns a page of what the shard has, for the removal of a region or of its unneeded replicas.
+// Inventory returns a page of what the shard has, such as what the removal of a region has to move.
 func (s Shard) Inventory(ctx context.Context, q *querypb.InventoryQuery) (*querypb.Inventory, error) {
 	return inventoryQuery.ask(ctx, s, q)
 }
@@ -57,6 +57,11 @@ func readInventory(l leader, q *querypb.InventoryQuery) (page *querypb.Inventory
 	case querypb.InventoryQuery_UNNEEDED:
 		var views []*state.View
 		page.Next, err = l.ScanUnneeded(q.GetZones(), q.GetStart(), func(v *state.View) { views = append(views, v) })
+		page.Conversations = querypb.FromViews(views)
+	case querypb.InventoryQuery_BACKFILLS:
+		var views []*state.View
+		page.Next, err = l.ScanBackfills(q.GetHome(), q.GetStart(), func(v *state.View) { views = append(views, v) })
+		l.PartialReplicas().Explain(views)
 		page.Conversations = querypb.FromViews(views)
 	default:
 		err = ErrUnsupported

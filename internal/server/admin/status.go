@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/feature"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -26,6 +28,8 @@ type Status struct {
 	ConfiguredVoters int                    `json:"founders,omitempty"` // the number of voters in log.voters
 	Links            []LinkStatus           `json:"links"`
 	Standby          *homes.StandbyProgress `json:"standby,omitempty"` // nil without a standby
+	// StandbyLacks is the history that the standby has yet to copy. It is nil if no standby has answered.
+	StandbyLacks *history.Lack `json:"standby_lacks,omitempty"`
 	// ServedBy is the standby that serves the region's users because of parley admin failover.
 	ServedBy string `json:"served_by,omitempty"`
 	// NewUsersHome is the home region of new users if it is another one, because of parley admin rehome --from.
@@ -116,6 +120,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 	queries.Go(func() { s.Region = b.Report.Region(ctx) })
 	queries.Go(func() { s.Links = b.linkStatuses(ctx) })
 	queries.Go(func() { s.Standby = b.standbyProgress(ctx) })
+	queries.Go(func() { s.StandbyLacks = b.askStandbyForLack(ctx) })
 	queries.Go(func() { s.Residency = b.Storage.Problems(ctx) })
 	queries.Go(func() {
 		if home, err := b.Region.Homes.NewUsersHome(ctx); err == nil && home != b.RegionName {
@@ -202,6 +207,27 @@ func (b *Backend) standbyProgress(ctx context.Context) *homes.StandbyProgress {
 		return &homes.StandbyProgress{Region: b.Region.Standby.Name(), Why: why}
 	}
 	return p
+}
+
+var lackCall = regioncall.Declare(calls, "standby-lack", (*Backend).lackHere)
+
+func (b *Backend) lackHere(ctx context.Context, _ struct{}) (history.Lack, error) {
+	return b.Region.History.LackFor(ctx, regioncall.AskingRegion(ctx))
+}
+
+// askStandbyForLack returns nil if the standby doesn't say. The status of its link then shows why, unless it runs 1.2.0
+// or earlier.
+func (b *Backend) askStandbyForLack(ctx context.Context) *history.Lack {
+	standby := b.Region.Standby.Name()
+	if standby == "" {
+		return nil
+	}
+
+	lack, err := lackCall.In(ctx, b, standby, struct{}{})
+	if err != nil {
+		return nil
+	}
+	return &lack
 }
 
 // StartingHandler serves the API of a node that is waiting for each shard to have a leader, and passes all requests

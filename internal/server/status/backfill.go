@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/region/history"
 )
 
 // sumBackfills adds up the backfills of all shards, with the first reason to wait.
@@ -39,4 +40,33 @@ func (l *problemList) addBackfill(s *admin.Status) {
 	if why := sumBackfills(s).Why; why != "" {
 		l.add("backfill", "older messages are still read from other regions%s", because(why))
 	}
+	if lack := s.StandbyLacks; lack != nil && lack.Why != "" {
+		l.add(s.Standby.Region, "this standby %s, which may be unavailable in a failover%s",
+			describeLack(lack), because(lack.Why))
+	}
+}
+
+// describeLack says how much history a standby has yet to copy. lack may be nil.
+func describeLack(lack *history.Lack) string {
+	switch {
+	case lack == nil:
+		return "unknown"
+	case lack.Conversations == 0 && !lack.IsMinimum:
+		return "complete"
+	}
+
+	atLeast := ""
+	if lack.IsMinimum {
+		atLeast = "at least "
+	}
+	return fmt.Sprintf("lacks %s%s in %s",
+		atLeast, countOf(lack.Events, "event"), countOf(uint64(lack.Conversations), "conversation"))
+}
+
+// countOf returns a number with its noun.
+func countOf(n uint64, noun string) string {
+	if n == 1 {
+		return "1 " + noun
+	}
+	return fmt.Sprintf("%d %ss", n, noun)
 }

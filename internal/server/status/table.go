@@ -214,7 +214,7 @@ func rangeCell(values []uint64, withUnit func(uint64) string) string {
 func printStandby(w io.Writer, s *admin.Status) {
 	if p := s.Standby; p != nil {
 		users := cmp.Or(p.Why, fmt.Sprintf("%d of %d", p.Prepared, p.Users))
-		fmt.Fprintf(w, "\nSTANDBY\tUSERS\n%s\t%s\n", p.Region, users)
+		fmt.Fprintf(w, "\nSTANDBY\tUSERS\tHISTORY\n%s\t%s\t%s\n", p.Region, users, describeLack(s.StandbyLacks))
 	}
 
 	if len(s.Failovers) > 0 {

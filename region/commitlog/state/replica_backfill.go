@@ -247,7 +247,8 @@ func (t *txn) checkUnneeded(c *conversation, x *logpb.DropReplica) *Refusal {
 	}
 
 	if c.membersAt(t.s.region) > 0 || c.membersAt(x.GetHistoryRegion()) == 0 {
-		return refuse(Conflict, "%s: still has members in this region, or none in %s", c.id, x.GetHistoryRegion()).Refusal
+		return refuse(Conflict, "%s: still has members in this region, or none in %s",
+			c.id, x.GetHistoryRegion()).Refusal
 	}
 	return nil
 }
@@ -345,6 +346,19 @@ func (r Reader) PendingBackfillsAfter(after event.Conv, limit int) (convs []even
 		return len(convs) < limit, err
 	})
 	return convs, err
+}
+
+// ScanBackfills visits a page of the conversations that need a backfill, and have a member whose home is in a region.
+// start and next are as in ScanConversations.
+func (r Reader) ScanBackfills(home string, start []byte, visit func(*View)) (next []byte, err error) {
+	hasMember := func(x replica) bool { return x.region == home && x.members > 0 }
+	return r.scanPage([]byte{tableBackfill}, start, func(key, _ []byte) error {
+		c, err := r.conversation(event.Conv(key[1:]))
+		if c != nil && slices.ContainsFunc(c.replicas, hasMember) {
+			visit(c.view(r.region))
+		}
+		return err
+	})
 }
 
 func backfillKey(c event.Conv) []byte { return append([]byte{tableBackfill}, c[:]...) }
