@@ -199,8 +199,8 @@ func (r *reader) incompleteSince(ctx context.Context, stored *logpb.ExportPositi
 	}
 
 	for _, row := range b.Rows {
-		if added, ok := row.Change.(*state.EventAdded); ok {
-			if at := time.UnixMilli(added.Event.Stamp.TS); at.After(since) {
+		if e := row.NewEvent(); e != nil {
+			if at := time.UnixMilli(e.Stamp.TS); at.After(since) {
 				return at
 			}
 			break
@@ -239,7 +239,9 @@ func (r *reader) sendRows(ctx context.Context, rows []*state.Row) error {
 	for _, row := range rows {
 		switch c := row.Change.(type) {
 		case *state.EventAdded:
-			events = append(events, c.Event)
+			if !c.IsBackfilled { // it was exported when this region accepted it
+				events = append(events, c.Event)
+			}
 		case *state.EventReplaced:
 			if c.Event.Kind == event.KindDup { // otherwise it was deleted, and the deletion is an event too
 				events = append(events, c.Event)

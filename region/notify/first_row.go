@@ -4,7 +4,6 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 const (
@@ -45,9 +44,9 @@ func (w *worker) lastRowBefore(l commitlog.LeaderView, since int64) (uint64, err
 			}
 
 			for _, row := range rows {
-				x, isEvent := row.Change.(*state.EventAdded)
-				isDated := isEvent && !x.Event.Imported && x.Event.Origin == meta.GetBootstrap().GetOrigin()
-				if isDated && x.Event.Stamp.TS < since {
+				e := row.NewEvent()
+				isDated := e != nil && !e.Imported && e.Origin == meta.GetBootstrap().GetOrigin()
+				if isDated && e.Stamp.TS < since {
 					found = row.N
 				}
 			}

@@ -15,7 +15,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
@@ -228,16 +227,16 @@ func (w *worker) onRows(batch commitlog.Batch) {
 	w.readTo = batch.Upto
 	for _, row := range batch.Rows {
 		w.queueReviewsLocked(row, now)
-		c, ok := row.Change.(*state.EventAdded)
-		if !ok {
+		e := row.NewEvent()
+		if e == nil {
 			continue
 		}
 
-		if c.Event.CountsAsUnread() {
-			w.onMessageLocked(c.Event.Conv, arrival{row.N, now, c.Event.Stamp.TS})
+		if e.CountsAsUnread() {
+			w.onMessageLocked(e.Conv, arrival{row.N, now, e.Stamp.TS})
 		}
-		if c.Event.IsCall() || c.Event.Kind == event.KindAnswered {
-			w.onCallLocked(c.Event, now)
+		if e.IsCall() || e.Kind == event.KindAnswered {
+			w.onCallLocked(e, now)
 		}
 	}
 }

@@ -7126,40 +7126,41 @@ func (x *LostEvents) GetHeads() []*Pos {
 }
 
 type Conversation struct {
-	state          protoimpl.MessageState `protogen:"open.v1"`
-	Kind           string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
-	Name           string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
-	Heads          []*Pos                 `protobuf:"bytes,3,rep,name=heads,proto3" json:"heads,omitempty"`
-	HistoryStart   []*Pos                 `protobuf:"bytes,4,rep,name=history_start,json=historyStart,proto3" json:"history_start,omitempty"` // earlier events are read from history_region
-	HistoryRegion  string                 `protobuf:"bytes,5,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
-	HistoryStartTs int64                  `protobuf:"varint,10,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"` // the latest stamp of the events below the history start
-	HistoryStartN  uint32                 `protobuf:"varint,11,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
-	Replicas       []*Replica             `protobuf:"bytes,6,rep,name=replicas,proto3" json:"replicas,omitempty"`
-	Ts             int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"` // the latest stamp
-	N              uint32                 `protobuf:"varint,8,opt,name=n,proto3" json:"n,omitempty"`
-	Last           *EventRef              `protobuf:"bytes,9,opt,name=last,proto3" json:"last,omitempty"`
-	Gaps           []*Gap                 `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`                                           // at most one for each origin
-	ThreadHeads    []*Pos                 `protobuf:"bytes,1700,rep,name=thread_heads,json=threadHeads,proto3" json:"thread_heads,omitempty"`        // the latest replies that stay in their thread
-	Expired        []*Pos                 `protobuf:"bytes,1550,rep,name=expired,proto3" json:"expired,omitempty"`                                   // retention is done with the events up to here
-	ExpiredBefore  int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"` // later than all of these events, Unix milliseconds
-	NeedsBackfill  bool                   `protobuf:"varint,13,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`   // events below the history start are to be copied here
-	NameTs         int64                  `protobuf:"varint,60,opt,name=name_ts,json=nameTs,proto3" json:"name_ts,omitempty"`                        // as in ConversationSnapshot
-	NameN          uint32                 `protobuf:"varint,61,opt,name=name_n,json=nameN,proto3" json:"name_n,omitempty"`
-	NameOrigin     string                 `protobuf:"bytes,62,opt,name=name_origin,json=nameOrigin,proto3" json:"name_origin,omitempty"`
-	Successor      string                 `protobuf:"bytes,63,opt,name=successor,proto3" json:"successor,omitempty"`                                  // the member who became the owner when the last owner left
-	HasBlocks      bool                   `protobuf:"varint,65,opt,name=has_blocks,json=hasBlocks,proto3" json:"has_blocks,omitempty"`                // one of the users blocks the other, or did
-	SuccessorKnown bool                   `protobuf:"varint,64,opt,name=successor_known,json=successorKnown,proto3" json:"successor_known,omitempty"` // successor is valid; it is empty if the room has another owner
-	Described      bool                   `protobuf:"varint,280,opt,name=described,proto3" json:"described,omitempty"`                                // the rows describe all members and read marks that this region has
-	Topic          *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
-	Settings       *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
-	Zone           *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
-	Imported       *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
-	Horizon        *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"`                          // for the decisions below the history start; from version 6 on
-	DroppedRow     uint64                 `protobuf:"varint,3700,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"` // the row in which this region last dropped its replica; from version 7 on
-	MissingRow     uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"` // the last row in which an event arrived without its content; from version 8 on
-	Grace          *Grace                 `protobuf:"bytes,4600,opt,name=grace,proto3" json:"grace,omitempty"`                              // from version 10 on
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Kind            string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Name            string                 `protobuf:"bytes,2,opt,name=name,proto3" json:"name,omitempty"`
+	Heads           []*Pos                 `protobuf:"bytes,3,rep,name=heads,proto3" json:"heads,omitempty"`
+	HistoryStart    []*Pos                 `protobuf:"bytes,4,rep,name=history_start,json=historyStart,proto3" json:"history_start,omitempty"` // earlier events are read from history_region
+	HistoryRegion   string                 `protobuf:"bytes,5,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
+	HistoryStartTs  int64                  `protobuf:"varint,10,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"` // the latest stamp of the events below the history start
+	HistoryStartN   uint32                 `protobuf:"varint,11,opt,name=history_start_n,json=historyStartN,proto3" json:"history_start_n,omitempty"`
+	Replicas        []*Replica             `protobuf:"bytes,6,rep,name=replicas,proto3" json:"replicas,omitempty"`
+	Ts              int64                  `protobuf:"varint,7,opt,name=ts,proto3" json:"ts,omitempty"` // the latest stamp
+	N               uint32                 `protobuf:"varint,8,opt,name=n,proto3" json:"n,omitempty"`
+	Last            *EventRef              `protobuf:"bytes,9,opt,name=last,proto3" json:"last,omitempty"`
+	Gaps            []*Gap                 `protobuf:"bytes,12,rep,name=gaps,proto3" json:"gaps,omitempty"`                                           // at most one for each origin
+	ThreadHeads     []*Pos                 `protobuf:"bytes,1700,rep,name=thread_heads,json=threadHeads,proto3" json:"thread_heads,omitempty"`        // the latest replies that stay in their thread
+	Expired         []*Pos                 `protobuf:"bytes,1550,rep,name=expired,proto3" json:"expired,omitempty"`                                   // retention is done with the events up to here
+	ExpiredBefore   int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"` // later than all of these events, Unix milliseconds
+	NeedsBackfill   bool                   `protobuf:"varint,13,opt,name=needs_backfill,json=needsBackfill,proto3" json:"needs_backfill,omitempty"`   // events below the history start are to be copied here
+	NameTs          int64                  `protobuf:"varint,60,opt,name=name_ts,json=nameTs,proto3" json:"name_ts,omitempty"`                        // as in ConversationSnapshot
+	NameN           uint32                 `protobuf:"varint,61,opt,name=name_n,json=nameN,proto3" json:"name_n,omitempty"`
+	NameOrigin      string                 `protobuf:"bytes,62,opt,name=name_origin,json=nameOrigin,proto3" json:"name_origin,omitempty"`
+	Successor       string                 `protobuf:"bytes,63,opt,name=successor,proto3" json:"successor,omitempty"`                                  // the member who became the owner when the last owner left
+	HasBlocks       bool                   `protobuf:"varint,65,opt,name=has_blocks,json=hasBlocks,proto3" json:"has_blocks,omitempty"`                // one of the users blocks the other, or did
+	SuccessorKnown  bool                   `protobuf:"varint,64,opt,name=successor_known,json=successorKnown,proto3" json:"successor_known,omitempty"` // successor is valid; it is empty if the room has another owner
+	Described       bool                   `protobuf:"varint,280,opt,name=described,proto3" json:"described,omitempty"`                                // the rows describe all members and read marks that this region has
+	Topic           *Topic                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Settings        *RoomSettings          `protobuf:"bytes,1400,opt,name=settings,proto3" json:"settings,omitempty"`
+	Zone            *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"` // of a pinned room
+	Imported        *Imported              `protobuf:"bytes,2600,opt,name=imported,proto3" json:"imported,omitempty"`
+	Horizon         *Horizon               `protobuf:"bytes,3100,opt,name=horizon,proto3" json:"horizon,omitempty"`                                        // for the decisions below the history start; from version 6 on
+	DroppedRow      uint64                 `protobuf:"varint,3700,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"`               // the row in which this region last dropped its replica; from version 7 on
+	MissingRow      uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"`               // the last row in which an event arrived without its content; from version 8 on
+	Grace           *Grace                 `protobuf:"bytes,4600,opt,name=grace,proto3" json:"grace,omitempty"`                                            // from version 10 on
+	AwaitedMessages []*Pos                 `protobuf:"bytes,4601,rep,name=awaited_messages,json=awaitedMessages,proto3" json:"awaited_messages,omitempty"` // covers those that have reactions before they arrive; from version 10 on
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
@@ -7405,6 +7406,13 @@ func (x *Conversation) GetMissingRow() uint64 {
 func (x *Conversation) GetGrace() *Grace {
 	if x != nil {
 		return x.Grace
+	}
+	return nil
+}
+
+func (x *Conversation) GetAwaitedMessages() []*Pos {
+	if x != nil {
+		return x.AwaitedMessages
 	}
 	return nil
 }
@@ -8080,6 +8088,7 @@ type Row struct {
 	ReplicaDropped bool                   `protobuf:"varint,12,opt,name=replica_dropped,json=replicaDropped,proto3" json:"replica_dropped,omitempty"` // with conv: the replica was removed
 	Bytes          uint64                 `protobuf:"varint,13,opt,name=bytes,proto3" json:"bytes,omitempty"`                                         // approximate size of all rows up to this one
 	ReadMarks      []*ReadMark            `protobuf:"bytes,50,rep,name=read_marks,json=readMarks,proto3" json:"read_marks,omitempty"`                 // instead of read_mark: marks of several users in one conversation
+	IsBackfilled   bool                   `protobuf:"varint,4600,opt,name=is_backfilled,json=isBackfilled,proto3" json:"is_backfilled,omitempty"`     // the event is an old one; stored from version 10 on
 	LacksContent   bool                   `protobuf:"varint,850,opt,name=lacks_content,json=lacksContent,proto3" json:"lacks_content,omitempty"`      // only in the state, from version 4 on: the profile, settings or topic are read from their table
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -8218,6 +8227,13 @@ func (x *Row) GetReadMarks() []*ReadMark {
 		return x.ReadMarks
 	}
 	return nil
+}
+
+func (x *Row) GetIsBackfilled() bool {
+	if x != nil {
+		return x.IsBackfilled
+	}
+	return false
 }
 
 func (x *Row) GetLacksContent() bool {
@@ -9083,7 +9099,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xb0\t\n" +
+	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xf0\t\n" +
 	"\fConversation\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12(\n" +
@@ -9121,7 +9137,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"droppedRow\x12 \n" +
 	"\vmissing_row\x18\x84  \x01(\x04R\n" +
 	"missingRow\x12+\n" +
-	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\"@\n" +
+	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\x12>\n" +
+	"\x10awaited_messages\x18\xf9# \x03(\v2\x12.parley.log.v1.PosR\x0fawaitedMessages\"@\n" +
 	"\x06Thread\x12\x18\n" +
 	"\areplies\x18\x01 \x01(\rR\areplies\x12\x1c\n" +
 	"\tannounced\x18\x02 \x01(\rR\tannounced\"R\n" +
@@ -9184,7 +9201,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x12:\n" +
 	"\tsuspended\x18\xe5\x19 \x01(\v2\x1b.parley.log.v1.LinkPositionR\tsuspended\x125\n" +
 	"\x06former\x18\xe6\x19 \x01(\v2\x1c.parley.log.v1.PositionCheckR\x06former\x122\n" +
-	"\x05ahead\x18\xbc\x1e \x01(\v2\x1b.parley.log.v1.LinkPositionR\x05ahead\"\xf8\x04\n" +
+	"\x05ahead\x18\xbc\x1e \x01(\v2\x1b.parley.log.v1.LinkPositionR\x05ahead\"\x9e\x05\n" +
 	"\x03Row\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -9204,6 +9221,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x05bytes\x18\r \x01(\x04R\x05bytes\x126\n" +
 	"\n" +
 	"read_marks\x182 \x03(\v2\x17.parley.log.v1.ReadMarkR\treadMarks\x12$\n" +
+	"\ris_backfilled\x18\xf8# \x01(\bR\fisBackfilled\x12$\n" +
 	"\rlacks_content\x18\xd2\x06 \x01(\bR\flacksContent\"\xb1\x03\n" +
 	"\x10ConversationInfo\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x12\n" +
@@ -9568,34 +9586,35 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	89,  // 204: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
 	86,  // 205: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
 	41,  // 206: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	82,  // 207: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 208: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 209: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	82,  // 210: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	82,  // 211: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 212: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	91,  // 213: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	92,  // 214: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 215: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	79,  // 216: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	93,  // 217: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	79,  // 218: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	81,  // 219: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 220: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 221: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	115, // 222: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	49,  // 223: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 224: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	82,  // 225: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 226: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 227: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	87,  // 228: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	88,  // 229: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	230, // [230:230] is the sub-list for method output_type
-	230, // [230:230] is the sub-list for method input_type
-	230, // [230:230] is the sub-list for extension type_name
-	230, // [230:230] is the sub-list for extension extendee
-	0,   // [0:230] is the sub-list for field type_name
+	82,  // 207: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	82,  // 208: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 209: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 210: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	82,  // 211: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	82,  // 212: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 213: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	91,  // 214: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	92,  // 215: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 216: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	79,  // 217: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	93,  // 218: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	79,  // 219: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	81,  // 220: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 221: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 222: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	115, // 223: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	49,  // 224: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 225: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	82,  // 226: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 227: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 228: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	87,  // 229: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	88,  // 230: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	231, // [231:231] is the sub-list for method output_type
+	231, // [231:231] is the sub-list for method input_type
+	231, // [231:231] is the sub-list for extension type_name
+	231, // [231:231] is the sub-list for extension extendee
+	0,   // [0:231] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -7411,6 +7411,22 @@ func (m *Conversation) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.AwaitedMessages) > 0 {
+		for iNdEx := len(m.AwaitedMessages) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.AwaitedMessages[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x2
+			i--
+			dAtA[i] = 0x9f
+			i--
+			dAtA[i] = 0xca
+		}
+	}
 	if m.Grace != nil {
 		size, err := m.Grace.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -8415,6 +8431,20 @@ func (m *Row) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if m.IsBackfilled {
+		i--
+		if m.IsBackfilled {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x9f
+		i--
+		dAtA[i] = 0xc0
 	}
 	if m.LacksContent {
 		i--
@@ -11697,6 +11727,12 @@ func (m *Conversation) SizeVT() (n int) {
 		l = m.Grace.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	if len(m.AwaitedMessages) > 0 {
+		for _, e := range m.AwaitedMessages {
+			l = e.SizeVT()
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -12020,6 +12056,9 @@ func (m *Row) SizeVT() (n int) {
 	}
 	if m.LacksContent {
 		n += 3
+	}
+	if m.IsBackfilled {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -32481,6 +32520,40 @@ func (m *Conversation) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4601:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field AwaitedMessages", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.AwaitedMessages = append(m.AwaitedMessages, &Pos{})
+			if err := m.AwaitedMessages[len(m.AwaitedMessages)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -34586,6 +34659,26 @@ func (m *Row) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.LacksContent = bool(v != 0)
+		case 4600:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsBackfilled", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsBackfilled = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -29,7 +29,7 @@ type EventAdded struct {
 	// Trace holds the times of the event's delivery, or nil if they are not measured. Rows that are read from disk do
 	// not say how long the region took to write them.
 	Trace *logpb.DeliveryTrace
-	// IsBackfilled marks an old event from a backfill. Rows from disk lack the mark.
+	// IsBackfilled marks an old event from a backfill. Before entry version 10, rows from disk lack the mark.
 	IsBackfilled bool
 }
 
@@ -102,6 +102,14 @@ func (r *Row) Event() *event.Event {
 	case *EventAdded:
 		return c.Event
 	case *EventReplaced:
+		return c.Event
+	}
+	return nil
+}
+
+// NewEvent returns the event that the row adds, or nil if there is none or it is an old one from a backfill.
+func (r *Row) NewEvent() *event.Event {
+	if c, ok := r.Change.(*EventAdded); ok && !c.IsBackfilled {
 		return c.Event
 	}
 	return nil
@@ -186,6 +194,7 @@ func (r *Row) Encode() *logpb.Row {
 	case *EventAdded:
 		x.Info = c.Info.encode()
 		x.Trace = c.Trace
+		x.IsBackfilled = c.IsBackfilled
 	case *EventReplaced:
 		x.BecameDup = true
 	case *SnapshotSent:
@@ -235,7 +244,8 @@ func decodeChange(x *logpb.Row, e *event.Event) Change {
 	case e != nil && x.GetBecameDup():
 		return &EventReplaced{e}
 	case e != nil:
-		return &EventAdded{Event: e, Info: decodeInfo(x.GetInfo()), Trace: x.GetTrace()}
+		info := decodeInfo(x.GetInfo())
+		return &EventAdded{Event: e, Info: info, Trace: x.GetTrace(), IsBackfilled: x.GetIsBackfilled()}
 	case x.GetSnapshot() != nil && x.GetInfo() != nil:
 		return &MembersChanged{Info: decodeInfo(x.GetInfo()), Snapshot: x.GetSnapshot()}
 	case x.GetSnapshot() != nil:
@@ -334,6 +344,9 @@ func (r Reader) Rows(after uint64, limit int) ([]*Row, error) {
 					return false, fmt.Errorf("row %x: %w", key, err)
 				}
 				x.Info = nil
+				if x.GetIsBackfilled() {
+					x.Snapshot.Heads = nil // no reader needs an old event that has gone again
+				}
 			}
 		}
 

@@ -11,8 +11,8 @@ import (
 
 // Before versionGrants, a revocation or a leave ended fewer kinds of access: see decision_grants.go. After the upgrade,
 // indexEarlier sweeps the notification settings and then the bots in rooms, a page at a time, and ends what is left
-// over. Last, it adds the rooms to the directory and the events to their indexes, and lists the unread threads and
-// the current members.
+// over. Last, it adds the rooms to the directory and the events to their indexes, lists the unread threads and the
+// current members, and moves the reactions that arrived before their messages.
 
 // startSweep runs before each entry. If earlier data is still being indexed, the sweep starts after that indexing.
 func (t *txn) startSweep() {
@@ -24,6 +24,8 @@ func (t *txn) startSweep() {
 		meta.Unindexed = []byte{tableDirectory}
 	case t.version >= VersionCurrentState && meta.GetVersion() < VersionCurrentState:
 		meta.Unindexed = []byte{tableExcluded}
+	case t.version >= versionEarlyReactions && meta.GetVersion() < versionEarlyReactions:
+		meta.Unindexed = []byte{tableStanding}
 	}
 }
 

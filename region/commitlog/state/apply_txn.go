@@ -235,6 +235,7 @@ func (t *txn) addRow(change Change, destinations ...string) error {
 
 	x := r.Encode()
 	x.Bytes = t.s.meta.GetBytes()
+	x.IsBackfilled = x.GetIsBackfilled() && t.version >= versionBackfilledRows
 	if t.version >= versionPurge {
 		removeContent(x, r.Record())
 	}

@@ -38,6 +38,8 @@ type conversation struct {
 
 	threadHeads event.Cursor // covers the replies that stay in their thread: see thread_mark.go
 
+	awaitedMessages event.Cursor // see read_activity_reactions.go
+
 	hasBlocks bool // a user of this direct conversation has at some point blocked the other: see conv_dm_settings.go
 
 	// Fields that only rooms use: see room.go.
@@ -100,6 +102,7 @@ func decodeConversation(id event.Conv, x *logpb.Conversation) *conversation {
 	c.imported = x.GetImported()
 	c.horizon = x.GetHorizon()
 	c.grace = x.GetGrace()
+	c.awaitedMessages = logpb.ToCursor(x.GetAwaitedMessages())
 
 	for _, k := range x.GetReplicas() {
 		c.replicas = append(c.replicas, replica{
@@ -145,6 +148,7 @@ func (c *conversation) encode() *logpb.Conversation {
 	x.Imported = c.imported
 	x.Horizon = c.horizon
 	x.Grace = c.grace
+	x.AwaitedMessages = logpb.FromCursor(c.awaitedMessages)
 	if !c.lastListed.IsZero() {
 		x.Last = &logpb.EventRef{
 			Origin: c.lastListed.Origin,

@@ -114,6 +114,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.indexActivity(e); err != nil {
 		return err
 	}
+	if err := t.trackEarlyReactions(c, e, source); err != nil {
+		return err
+	}
 	if err := t.indexCurrent(e); err != nil {
 		return err
 	}

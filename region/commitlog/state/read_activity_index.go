@@ -18,9 +18,6 @@ const (
 	listReactions = 'r'
 )
 
-// unknownUser is the user under whom a reaction is indexed if it arrives before its message, as happens in a backfill.
-const unknownUser = ""
-
 func activityPrefix(conv event.Conv, user string, list byte) []byte {
 	return slices.Concat([]byte{tableActivity}, conv[:], []byte(user), []byte{0, list})
 }
@@ -42,22 +39,19 @@ func IsActivityPosition(position []byte) bool {
 }
 
 // activityKeys returns the keys of an event in the index. Most events have none.
-func (r Reader) activityKeys(e *event.Event) (keys [][]byte, err error) {
+func (t *txn) activityKeys(e *event.Event) (keys [][]byte, err error) {
 	users := e.Mentions
 	list := byte(listMentions)
 	switch {
 	case e.IsDeleted():
 		return nil, nil
 	case e.Kind == event.KindReaction && !e.Ref.IsZero():
-		message, err := r.originalOf(e.Conv, e.Ref)
+		author, err := t.authorOf(e.Conv, e.Ref)
 		if err != nil {
 			return nil, err
 		}
-		users = []string{unknownUser}
+		users = []string{author}
 		list = listReactions
-		if message != nil {
-			users[0] = message.From
-		}
 	case e.Kind != event.KindMessage && e.Kind != event.KindEdit:
 		return nil, nil
 	}

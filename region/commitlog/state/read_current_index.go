@@ -43,7 +43,7 @@ func standingKey(e *event.Event) []byte {
 // threads and tableMembership.
 func (r Reader) hasStandingIndex() (bool, error) {
 	meta, err := r.Meta()
-	return meta.GetVersion() >= VersionCurrentState && len(meta.GetUnindexed()) == 0, err
+	return meta.GetVersion() >= VersionCurrentState && !lacksIndexes(meta), err
 }
 
 // indexCurrent adds an event to the indexes, once it is stored and counted in its thread.

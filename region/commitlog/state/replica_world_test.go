@@ -59,9 +59,14 @@ type testRegion struct {
 }
 
 func newTestRegions(t tester, regions ...string) *testRegions {
+	return newTestRegionsAt(t, Version, regions...)
+}
+
+// newTestRegionsAt returns regions whose logs begin with an entry version.
+func newTestRegionsAt(t tester, version uint32, regions ...string) *testRegions {
 	rs := &testRegions{t: t, rooms: rooms, said: make(map[event.Conv][]*event.Event), lost: make(map[event.Conv][]*event.Event), reads: make(map[event.Conv]reads), pause: goOn}
 	for _, region := range regions {
-		s := &testRegion{w: rs, region: region, origin: region + ".1", founded: 1, clock: 1_000, version: Version, fs: vfs.NewCrashableMem(), parted: make(map[event.Conv]bool)}
+		s := &testRegion{w: rs, region: region, origin: region + ".1", founded: 1, clock: 1_000, version: version, fs: vfs.NewCrashableMem(), parted: make(map[event.Conv]bool)}
 		s.open("state")
 		s.apply(&logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: s.origin, Shards: 1}})
 		rs.sites = append(rs.sites, s)

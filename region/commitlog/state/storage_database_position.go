@@ -44,10 +44,8 @@ func (r Reader) TimeAfter(row uint64) (int64, error) {
 	}
 
 	for _, later := range rows {
-		added, ok := later.Change.(*EventAdded)
-		if ok && !added.Event.Imported && event.RegionOf(added.Event.Origin) == r.region {
-			sentAt := added.Event.Stamp.TS
-			return min(sentAt, cmp.Or(markedAt, sentAt)), nil
+		if e := later.NewEvent(); e != nil && !e.Imported && event.RegionOf(e.Origin) == r.region {
+			return min(e.Stamp.TS, cmp.Or(markedAt, e.Stamp.TS)), nil
 		}
 	}
 	return markedAt, nil

@@ -86,3 +86,36 @@ func checkManifest(fs vfs.FS, dir string) error {
 		}
 	}
 }
+
+// derivedTables are the indexes that follow from a conversation's events alone.
+var derivedTables = []struct {
+	prefix    byte
+	name      string
+	hasValues bool // they follow from the events too
+}{
+	{tableActivity, "activity", false},
+	{tableStanding, "standing", false},
+	{tableExcluded, "excluded", true},
+	{tableThread, "thread", false},
+	{tableEdit, "edit", false},
+	{tablePin, "pin", false},
+}
+
+// DerivedState describes the entries of a conversation's indexes, for comparing regions. They don't depend on the order
+// in which the events have arrived.
+func (r Reader) DerivedState(conv event.Conv) (entries []string, _ error) {
+	for _, table := range derivedTables {
+		prefix := append([]byte{table.prefix}, conv[:]...)
+		err := r.scan(prefix, keyAfter(prefix), func(key, value []byte) (bool, error) {
+			if !table.hasValues {
+				value = nil
+			}
+			entries = append(entries, fmt.Sprintf("%s %q %x", table.name, key[len(prefix):], value))
+			return true, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return entries, nil
+}

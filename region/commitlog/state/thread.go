@@ -133,6 +133,11 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		next = []byte{tableMembership}
 	case tableMembership:
 		r, err = t.sweep(from, t.sweepMembership)
+		if t.version >= versionEarlyReactions {
+			next = []byte{tableStanding}
+		}
+	case tableStanding:
+		r, err = t.sweepEarlyReactions(from)
 	}
 
 	if err != nil || next == nil || len(t.s.meta.GetUnindexed()) > 0 {

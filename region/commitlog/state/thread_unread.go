@@ -71,7 +71,7 @@ func unreadThreadKey(conv event.Conv, user string, root event.ID) []byte {
 
 // listsUnreadThreads reports whether tableUnreadThread is complete. After an upgrade, the sweep fills it.
 func listsUnreadThreads(meta *logpb.Meta) bool {
-	return meta.GetVersion() >= versionUnreadThreads && len(meta.GetUnindexed()) == 0
+	return meta.GetVersion() >= versionUnreadThreads && !lacksIndexes(meta)
 }
 
 // unreadThreads returns the threads of a conversation in which a user may have unread replies or mentions.

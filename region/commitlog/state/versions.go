@@ -317,10 +317,15 @@ const (
 	// VersionPartition is the first version that records its partition of the database: see
 	// storage_database_partition.go.
 	VersionPartition = 10
-	// VersionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after a
-	// grace period: see replica_grace.go.
+	// VersionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after
+	// a grace period: see replica_grace.go.
 	VersionGrace = 10
 	// versionAwaitedAuthors is the first version that asks a user to retry a change of a message that is still being
 	// backfilled, and may be theirs.
 	versionAwaitedAuthors = 10
+	// versionBackfilledRows is the first version whose stored rows say that their event was backfilled.
+	versionBackfilledRows = 10
+	// versionEarlyReactions is the first version that indexes a reaction under its message's author when that message
+	// arrives later: see read_activity_reactions.go.
+	versionEarlyReactions = 10
 )
