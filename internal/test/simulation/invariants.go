@@ -18,6 +18,7 @@ var invariants = []struct {
 }{
 	{"A member's home has a replica", (*audit).checkReplicasExist},
 	{"Replicated messages aren't authorized again", (*audit).checkReplicasAreCurrent},
+	{"A backfilled replica has the same indexes", (*audit).checkDerivedState},
 	{"The latest stamp wins", (*audit).checkLatestEvents},
 	{"If several events have the same sender and idempotency key", (*audit).checkDuplicates},
 	{"A region outside a pinned room's zone stores nothing", (*audit).checkOutsideZone},

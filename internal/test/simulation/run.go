@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
 )
 
 const (
@@ -119,10 +120,11 @@ type run struct {
 	holders            []holder
 	isRegistrationOnly bool
 
-	mu       sync.Mutex
-	result   Result
-	accepted int           // counts the commands that aren't periodic
-	morning  chan struct{} // closed when the clients may connect again; nil unless days have begun to pass
+	mu         sync.Mutex
+	result     Result
+	backfilled map[event.Conv]bool // in any region
+	accepted   int                 // counts the commands that aren't periodic
+	morning    chan struct{}       // closed when the clients may connect again; nil unless days have begun to pass
 }
 
 // newRun returns a run without a world.
@@ -140,6 +142,7 @@ func newRun(s *Scenario, opts Options) *run {
 		passwordChanges: make(map[string]*decision),
 		sessions:        make(map[User]*session),
 		faults:          newFaults(),
+		backfilled:      make(map[event.Conv]bool),
 		result: Result{
 			Acknowledged: make(map[string]bool),
 			Checked:      make(map[string]bool),
@@ -346,6 +349,9 @@ func (r *run) observeCommand(_ string, command *logpb.Command) {
 	names := commandNames(command)
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if conv, err := event.ConvFromBytes(command.GetBackfill().GetConv()); err == nil {
+		r.backfilled[conv] = true
+	}
 	for _, name := range names {
 		r.result.Commands[name] = true
 		if !slices.Contains(periodicCommands, name) {

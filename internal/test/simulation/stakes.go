@@ -72,6 +72,7 @@ var (
 	stakeFormerReplica    = newStake(deletedForGood, "a former replica had a deleted message")
 	stakeDropped          = newStake(storesAreRight, "a replica's grace period ended")
 	stakeLastCopy         = newStake(exactlyOnce, "a room stayed empty beyond the grace period")
+	stakeBackfilled       = newStake(storesAreRight, "a backfilled replica was compared with another")
 	stakeStandby          = newStake(storesAreRight, "only a standby's user needed a replica")
 	stakeRemoved          = newStake(movesAreInvisible, "a region was removed")
 	stakeInterrupted      = newStake(movesAreInvisible, "a removal was interrupted")
