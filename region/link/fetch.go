@@ -44,12 +44,12 @@ func (m missing) isLong() bool {
 //
 // If the fetch is long, a reader that reads ahead skips the conversation instead.
 func (r *reader) fetch(ctx context.Context, m missing) error {
-	if r.ahead != nil && m.isLong() {
+	if r.mode == readingAhead && m.isLong() {
 		r.ahead.skipped[m.conv] = true
 		return nil
 	}
 
-	readsAhead := r.lookahead != nil && m.isLong()
+	readsAhead := r.mode == following && m.isLong()
 	if readsAhead {
 		defer r.lookahead.endFetch()
 	}

@@ -42,7 +42,7 @@ func (l *Links) FillGaps(ctx context.Context, conv event.Conv, sources ...string
 		}
 
 		// As in a reconciliation for a lost region, the link keeps its position.
-		r := &reader{peer: p, region: own, shard: conv.Shard(len(own.Shards())), lost: name, log: p.log}
+		r := p.newSupplement(own, conv.Shard(len(own.Shards())), name)
 		if err := r.fillGaps(ctx, conv, holes); err != nil {
 			return fmt.Errorf("fetch the lost events of %s from %s: %w", conv, name, err)
 		}

@@ -224,14 +224,7 @@ func (w *lostWatcher) furtherPosition(
 
 // reconcile fetches another region's copy of a lost region's data. It reports whether that is complete.
 func (w *lostWatcher) reconcile(ctx context.Context, p *peer, lost string, a *lostAttempt) bool {
-	r := &reader{
-		peer:   p,
-		region: w.links.region,
-		shard:  w.shard,
-		lost:   lost,
-		log:    p.log.With("shard", w.shard, "lost", lost),
-	}
-
+	r := p.newSupplement(w.links.region, w.shard, lost)
 	readCtx, silenceTimer := progress.WithTimer(ctx, maxSilence)
 	defer silenceTimer.Cancel()
 

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
@@ -43,12 +42,6 @@ type lookahead struct {
 	deadline   *time.Timer // stops the second reader; nil while there is no second reader
 }
 
-// overtaking is the state of a second reader.
-type overtaking struct {
-	start   *logpb.LinkPosition // where its stream begins
-	skipped map[event.Conv]bool // the conversations that it leaves to the main reader
-}
-
 // keepRunning makes a second reader run for main until after endFetch. waiting is as in missing.
 func (l *lookahead) keepRunning(main *reader, waiting *linkpb.Rows) {
 	l.mu.Lock()
@@ -67,13 +60,7 @@ func (l *lookahead) keepRunning(main *reader, waiting *linkpb.Rows) {
 	})
 	l.deadline.Stop()
 
-	second := &reader{
-		peer:   main.peer,
-		region: main.region,
-		shard:  main.shard,
-		log:    main.log.With("ahead", true),
-		ahead:  &overtaking{skipped: make(map[event.Conv]bool)},
-	}
+	second := main.newAheadReader()
 	waiting = proto.CloneOf(waiting)
 	l.running.Go(func() {
 		defer l.markStopped()
@@ -198,7 +185,7 @@ func (r *reader) streamAhead(
 
 // withoutSkipped returns the items that this reader writes, which for a main reader are all of them.
 func (r *reader) withoutSkipped(items []*logpb.ReplicationItem) []*logpb.ReplicationItem {
-	if r.ahead == nil {
+	if r.mode != readingAhead {
 		return items
 	}
 	return slices.DeleteFunc(slices.Clone(items), func(item *logpb.ReplicationItem) bool {

@@ -40,6 +40,7 @@ const (
 
 // reader replicates one shard of another region's log into this region's log.
 type reader struct {
+	mode       mode
 	peer       *peer
 	region     *region.Region
 	shard      int
@@ -52,11 +53,10 @@ type reader struct {
 	hasWarned bool      // a warning that the link is down was logged
 	wasRead   bool      // this region has read the other log at some time
 
-	// lost is set in a reader that only reconciles, alongside the reader that follows the log: see lost_regions.go.
-	lost string
-	// lookahead is set in the reader that follows the log, and ahead in the one that reads ahead: see read_ahead.go.
-	lookahead *lookahead
-	ahead     *overtaking
+	// Each of these belongs to one mode.
+	lookahead *lookahead // following
+	ahead     overtaking // readingAhead
+	lost      string     // supplementing
 }
 
 // follow starts the readers for a region.
@@ -66,7 +66,7 @@ func (p *peer) follow(r *region.Region, leadership shard.LeadershipFunc) {
 	p.mu.Unlock()
 
 	for shard := range r.Shards() {
-		reader := &reader{peer: p, region: r, shard: shard, log: p.log.With("shard", shard)}
+		reader := p.newFollower(r, shard)
 		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, shard, reader.read) })
 	}
 	if p.onIncident != nil {
@@ -182,7 +182,7 @@ func (r *reader) noteFailure(wasUp bool, err error) {
 
 // noteProgress records that the link isn't stuck. Only the reader that moves the position can tell.
 func (r *reader) noteProgress() {
-	if r.ahead == nil && r.lost == "" {
+	if r.mode == following {
 		r.peer.failures.reset(r.shard)
 	}
 }
@@ -297,7 +297,7 @@ func (r *reader) readRequest(position *logpb.LinkPosition) *linkpb.ReadRequest {
 	return &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
-		Ahead: r.ahead != nil, NextHop: cmp.Or(r.peer.conn.route().via, r.region.Name()),
+		Ahead: r.mode == readingAhead, NextHop: cmp.Or(r.peer.conn.route().via, r.region.Name()),
 	}
 }
 
@@ -379,7 +379,7 @@ func (r *reader) writeItems(
 		if len(items) == 0 {
 			batch.Upto = upto
 		}
-		if r.ahead != nil {
+		if r.mode == readingAhead {
 			batch.After = 0
 			batch.Upto = 0
 			batch.Ahead = rows.GetUpto()
@@ -427,7 +427,7 @@ func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *s
 		return err
 	}
 
-	if r.ahead == nil {
+	if r.mode == following {
 		r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
 	}
 	return r.fetch(ctx, missing{

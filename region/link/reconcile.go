@@ -101,7 +101,7 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 	stream, err := r.peer.client.Compare(ctx, &linkpb.CompareRequest{
 		Zones:  r.zones,
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())), Origin: &formerOrigin,
-		Lost: r.lost, Ahead: r.ahead != nil,
+		Lost: r.lost, Ahead: r.mode == readingAhead,
 	})
 	if err != nil {
 		return err
@@ -126,8 +126,8 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 		}
 		for _, item := range last.GetItems() {
 			if snapshot := item.GetSnapshot(); len(snapshot.GetHeads()) > 0 {
-				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "" || r.lost != "")
-				if r.lost != "" && errors.Is(err, shard.ErrUnavailable) {
+				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "" || r.mode == supplementing)
+				if r.mode == supplementing && errors.Is(err, shard.ErrUnavailable) {
 					skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
 				} else if err != nil {
 					return fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
@@ -136,10 +136,10 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 		}
 	}
 
-	if r.lost != "" {
+	switch r.mode {
+	case supplementing:
 		return skipped
-	}
-	if r.ahead != nil {
+	case readingAhead:
 		r.ahead.start = &logpb.LinkPosition{
 			Origin: last.GetOrigin(),
 			Row:    last.GetRow(),
@@ -147,8 +147,9 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 			Zones:  r.zones,
 		}
 		return nil
+	default:
+		return r.writeReconciled(ctx, last, true, nil)
 	}
-	return r.writeReconciled(ctx, last, true, nil)
 }
 
 // writeReconciled writes the results of a reconciliation.
@@ -170,7 +171,7 @@ func (r *reader) writeReconciled(
 	}
 	batch.Reconciliation.Zones = r.zones
 	batch.Reconciliation.Positions = source.GetPositions()
-	batch.Reconciliation.KeepsPosition = r.lost != ""
+	batch.Reconciliation.KeepsPosition = r.mode == supplementing
 	if isLast {
 		batch.Upto = source.GetRow()
 		batch.Tenure = source.GetTenure()
@@ -216,8 +217,11 @@ func (r *reader) fetchDifferences(
 			return r.writeReconciled(ctx, source, false, items)
 		},
 	}
-	if err := r.fetch(ctx, m); err != nil || r.ahead != nil { // no later event waits for the events in a gap
+	if err := r.fetch(ctx, m); err != nil {
 		return err
+	}
+	if r.mode == readingAhead {
+		return nil // no later event waits for the events in a gap
 	}
 
 	isBeyondHeads := func(g *logpb.Gap) bool { return heads.Get(g.GetOrigin()) <= g.GetAfter() }
@@ -227,7 +231,7 @@ func (r *reader) fetchDifferences(
 // mayFillLater reports whether a later reconciliation can fill the gaps that this one leaves. None follows that for a
 // lost region, except when several are removed in turn.
 func (r *reader) mayFillLater() bool {
-	return r.lost == "" || (r.region.Peers.IsRemoved(r.lost) && len(r.region.Peers.Unlinked()) > 0)
+	return r.mode != supplementing || (r.region.Peers.IsRemoved(r.lost) && len(r.region.Peers.Unlinked()) > 0)
 }
 
 // restoreHomes registers the users whose home is this region, if this region has lost their registration with its log.

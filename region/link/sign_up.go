@@ -70,7 +70,7 @@ func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 		return p.fromStatus(err)
 	}
 
-	r := &reader{peer: p, region: l.region, shard: shard, lost: noRegion, log: p.log}
+	r := p.newSupplement(l.region, shard, noRegion)
 	for {
 		silenceTimer.Restart()
 		batch, err := stream.Recv()
