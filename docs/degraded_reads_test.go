@@ -36,6 +36,7 @@ var readersForPeople = []string{
 	"region/history/local.go",
 	"region/history/reactions.go",
 	"region/history/read.go",
+	"region/history/restoring.go",
 	"region/history/search.go",
 	"region/history/stand_ins.go",
 	"region/link/search.go", // for a person in another region

@@ -13,6 +13,9 @@ import (
 func (h *History) Answer(ctx context.Context, conv event.Conv, q Request) (Page, error) {
 	p := pager{History: h, src: completeSources{h}, keepsTrimmed: true}
 	switch q.Purpose {
+	case ForLinkWithoutContent:
+		p.src = withoutDatabase{completeSources{h}}
+		return p.readPage(ctx, conv, q, pager.pageOfEvents)
 	case ForPerson:
 		return p.read(ctx, conv, q, waitIfEmpty, pager.pageOfEvents)
 	case ForContent:
@@ -58,7 +61,7 @@ func (h *History) checkRestored(ctx context.Context, conv event.Conv) error {
 	case err != nil:
 		return fmt.Errorf("%w: the database: %w", shard.ErrUnavailable, err)
 	case isRestoring:
-		return fmt.Errorf("%w: %s is still restoring its commit log from the database", shard.ErrUnavailable, h.name)
+		return h.errRestoring()
 	}
 	return nil
 }

@@ -42,6 +42,7 @@ type History struct {
 	backfillers []atomic.Pointer[backfiller] // by shard; nil unless this node leads it
 	diskSpace   DiskSpace                    // may be nil
 
+	restored sync.Map                 // the keys are the restoredShard values that are known
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
 	tallies  *lru.Cache               // from tallyKey to *sharedTally
@@ -65,6 +66,9 @@ func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones, remote R
 
 // CanReadElsewhere reports whether other regions send this one the events of a room with a zone, which may be nil.
 func (h *History) CanReadElsewhere(zone *logpb.Zone) bool { return h.zones.Holds(zone) }
+
+// CanFindContentLater reports whether the region looks for the content of events that arrive without it.
+func (h *History) CanFindContentLater() bool { return h.database != nil }
 
 // SetLogger sets the logger. It must be called before the first read.
 func (h *History) SetLogger(log *slog.Logger) { h.log = log }

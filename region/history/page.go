@@ -30,6 +30,10 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Request, read pa
 	if err != nil {
 		return Page{}, err
 	}
+	awaitsRestore := p.awaitsRestore(ctx, conv, c, q)
+	if awaitsRestore && len(q.AskedRegions) > 0 {
+		return Page{}, p.errRestoring()
+	}
 	if c == nil && len(q.AskedRegions) > 0 {
 		return pageOfLostConversation(ctx, sh, q)
 	}
@@ -47,6 +51,9 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Request, read pa
 		read = pager.pageOfMessages
 	}
 	page, err := read(p, ctx, sh, c, q)
+	if awaitsRestore && len(q.Messages) == 0 {
+		page = cutAtLoss(page, q.Query)
+	}
 	page.IsFromReplica = c.NeedsReplica && c.Head.Covers(q.Upto)
 	page.HasWholeHistory = len(c.HistoryStart) == 0
 	return page, err

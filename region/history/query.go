@@ -56,6 +56,10 @@ const (
 	ForPerson                  // the page may be cut
 	ForBackfill                // as ForCopy, and what the page lacks will be recorded as lost
 	ForContent                 // as ForCopy, but the rows of a dropped replica count too
+	ForLink                    // as ForCopy, but it waits for no restore, because a reconciliation fills gaps later
+
+	// ForLinkWithoutContent is ForLink without the database, so trimmed events stay as they are.
+	ForLinkWithoutContent
 )
 
 // Page is the result of a Query: events in order, the oldest first.

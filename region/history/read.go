@@ -59,7 +59,7 @@ func (p pager) read(ctx context.Context, conv event.Conv, q Request, wait waitRu
 	case wait == waitIfEmpty && src.hasGivenUp:
 		return p.read(ctx, conv, q, waitAlways, events)
 	}
-	return Page{}, fmt.Errorf("%w: %w", ErrOutOfReach, src.failure())
+	return Page{}, fmt.Errorf("%w: %w", ErrOutOfReach, cmp.Or(src.failure(), p.errRestoring()))
 }
 
 // waitRule says when a read waits for a stalled source.

@@ -2,10 +2,12 @@ package history
 
 import (
 	"context"
+	"fmt"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // sources supply what a page needs besides this region's commit log. Where completeSources fail, reachableSources leave
@@ -28,6 +30,26 @@ type completeSources struct{ *History }
 
 func (completeSources) lacksContent() bool { return false }
 func (completeSources) expectEvents(bool)  {}
+
+// withoutDatabase leaves trimmed events as they are.
+type withoutDatabase struct{ completeSources }
+
+// fillPage fails for a change of a room that can't be applied without its text, and that a snapshot doesn't replace.
+// Only versions before 8 have trimmed those.
+func (withoutDatabase) fillPage(_ context.Context, page Page, q Query) (Page, error) {
+	for _, e := range page.Events {
+		if e.Stored && e.IsRoomChange() && !IsNameOrTopic(e) {
+			return Page{}, fmt.Errorf("%w: event %s of %s is only in the database",
+				shard.ErrUnavailable, e.ID(), e.Conv)
+		}
+	}
+	return shorten(page, q), nil
+}
+
+// IsNameOrTopic reports whether an event sets a room's name or topic.
+func IsNameOrTopic(e *event.Event) bool {
+	return e.Kind == event.KindRename || e.Kind == event.KindTopic
+}
 
 // isOutOfReach reports whether a page was cut before its first event.
 func (p Page) isOutOfReach() bool { return p.IsCut && len(p.Events) == 0 }

@@ -3,10 +3,13 @@ package link
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -54,19 +57,17 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		defer r.lookahead.endFetch()
 	}
 
-	isLocalOnly := false
-	read := func(ctx context.Context, conv event.Conv, q history.Query) (history.Page, error) {
+	request := history.Request{Purpose: history.ForLink, AskedRegions: []string{r.region.Name()}}
+	read := func(ctx context.Context, _ event.Conv, q history.Query) (history.Page, error) {
 		if readsAhead {
 			r.lookahead.keepRunning(r, m.waiting)
 		}
 
-		q.LocalOnly = isLocalOnly
-		request := history.Request{Query: q, AskedRegions: []string{r.region.Name()}}
-		page, err := r.peer.page(ctx, conv, request)
-		if m.isReconciling && !isLocalOnly && errors.Is(err, shard.ErrUnavailable) {
-			isLocalOnly = true
-			request.LocalOnly = true
-			page, err = r.peer.page(ctx, conv, request)
+		q.LocalOnly = request.LocalOnly
+		request.Query = q
+		page, err := r.peer.page(ctx, m.conv, request)
+		if errors.Is(err, shard.ErrUnavailable) && r.askForLess(ctx, m, &request) {
+			page, err = r.peer.page(ctx, m.conv, request)
 		}
 		return r.region.History.FindMissingForLink(ctx, page, q), err
 	}
@@ -86,7 +87,11 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 			return err
 		}
 
-		var items []*logpb.ReplicationItem
+		items, err := r.nameAndTopicFor(ctx, m, page)
+		if err != nil {
+			return err
+		}
+
 		addLost := func(upto event.Cursor) {
 			if m.isKnownLost || m.after.Covers(upto) {
 				return
@@ -119,4 +124,56 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 	}
 
 	return nil
+}
+
+// askForLess changes a request that has failed, so that the link needn't wait for a third region or a database. It
+// reports whether there is such a request.
+//
+// A former replica takes trimmed events, because no client gets them live. Its database then looks for their content.
+func (r *reader) askForLess(ctx context.Context, m missing, request *history.Request) bool {
+	if m.isReconciling && !request.LocalOnly {
+		request.LocalOnly = true
+		return true
+	}
+	if !m.isFormerReplica || request.Purpose != history.ForLink || !r.region.History.CanFindContentLater() {
+		return false
+	}
+
+	request.Purpose = history.ForLinkWithoutContent
+	return r.region.Peers.Check(ctx, r.localShard(), feature.MissingContent) == nil
+}
+
+// nameAndTopicFor returns an item with a room's current name and topic, if a page for a former replica has a change of
+// either without its text. The log can't apply such a change.
+func (r *reader) nameAndTopicFor(ctx context.Context, m missing, page history.Page) ([]*logpb.ReplicationItem, error) {
+	lacksText := func(e *event.Event) bool { return e.Stored && history.IsNameOrTopic(e) }
+	if !m.isFormerReplica || !slices.ContainsFunc(page.Events, lacksText) {
+		return nil, nil
+	}
+
+	x, err := r.requestSnapshot(ctx, m.conv)
+	if err != nil {
+		return nil, err
+	}
+	return []*logpb.ReplicationItem{{Snapshot: &logpb.ConversationSnapshot{
+		Conv:       x.GetConv(),
+		Kind:       x.GetKind(),
+		Zone:       x.GetZone(),
+		Name:       x.GetName(),
+		NameTs:     x.GetNameTs(),
+		NameN:      x.GetNameN(),
+		NameOrigin: x.GetNameOrigin(),
+		Topic:      x.GetTopic(),
+		Brief:      true,
+	}}}, nil
+}
+
+// requestSnapshot asks the other region for the snapshot of a conversation.
+func (r *reader) requestSnapshot(ctx context.Context, conv event.Conv) (*logpb.ConversationSnapshot, error) {
+	ctx, cancel := progress.WithTimeout(ctx, pageTimeout)
+	defer cancel()
+
+	request := &linkpb.IntroduceRequest{Conv: conv[:], Region: r.region.Name(), Zones: r.zones}
+	snapshot, err := r.peer.client.Introduce(ctx, request)
+	return snapshot, r.peer.fromStatus(err)
 }

@@ -412,12 +412,9 @@ func countForEntry(items []*logpb.ReplicationItem) int {
 func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *state.Refusal) error {
 	if refusal.UnknownConversation {
 		r.log.Warn("missing replica of a conversation: requesting a snapshot", "conversation", refusal.Conv)
-		request := &linkpb.IntroduceRequest{Conv: refusal.Conv[:], Region: r.region.Name(), Zones: r.zones}
-		asking, cancel := progress.WithTimeout(ctx, pageTimeout)
-		defer cancel()
-		snapshot, err := r.peer.client.Introduce(asking, request)
+		snapshot, err := r.requestSnapshot(ctx, refusal.Conv)
 		if err != nil {
-			return r.peer.fromStatus(err)
+			return err
 		}
 		return r.writeFetched(ctx, rows, []*logpb.ReplicationItem{{Snapshot: snapshot}})
 	}

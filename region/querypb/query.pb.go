@@ -3696,6 +3696,7 @@ type View struct {
 	MissingRow      uint64                 `protobuf:"varint,4100,opt,name=missing_row,json=missingRow,proto3" json:"missing_row,omitempty"`
 	DroppedRow      uint64                 `protobuf:"varint,4101,opt,name=dropped_row,json=droppedRow,proto3" json:"dropped_row,omitempty"`
 	Grace           *logpb.Grace           `protobuf:"bytes,4600,opt,name=grace,proto3" json:"grace,omitempty"`
+	HasGaps         bool                   `protobuf:"varint,4601,opt,name=has_gaps,json=hasGaps,proto3" json:"has_gaps,omitempty"`
 	NeedsReplica    bool                   `protobuf:"varint,16,opt,name=needs_replica,json=needsReplica,proto3" json:"needs_replica,omitempty"`
 	IsKept          bool                   `protobuf:"varint,2600,opt,name=is_kept,json=isKept,proto3" json:"is_kept,omitempty"`
 	Role            string                 `protobuf:"bytes,60,opt,name=role,proto3" json:"role,omitempty"`      // of the user on whose behalf it is read
@@ -3907,6 +3908,13 @@ func (x *View) GetGrace() *logpb.Grace {
 		return x.Grace
 	}
 	return nil
+}
+
+func (x *View) GetHasGaps() bool {
+	if x != nil {
+		return x.HasGaps
+	}
+	return false
 }
 
 func (x *View) GetNeedsReplica() bool {
@@ -4447,7 +4455,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x9b\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xb7\n" +
 	"\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
@@ -4477,7 +4485,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"missingRow\x12 \n" +
 	"\vdropped_row\x18\x85  \x01(\x04R\n" +
 	"droppedRow\x12+\n" +
-	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\x12#\n" +
+	"\x05grace\x18\xf8# \x01(\v2\x14.parley.log.v1.GraceR\x05grace\x12\x1a\n" +
+	"\bhas_gaps\x18\xf9# \x01(\bR\ahasGaps\x12#\n" +
 	"\rneeds_replica\x18\x10 \x01(\bR\fneedsReplica\x12\x18\n" +
 	"\ais_kept\x18\xa8\x14 \x01(\bR\x06isKept\x12\x12\n" +
 	"\x04role\x18< \x01(\tR\x04role\x12\x16\n" +

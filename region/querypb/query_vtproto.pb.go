@@ -4105,6 +4105,20 @@ func (m *View) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.HasGaps {
+		i--
+		if m.HasGaps {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0x9f
+		i--
+		dAtA[i] = 0xc8
+	}
 	if m.Grace != nil {
 		size, err := m.Grace.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -6513,6 +6527,9 @@ func (m *View) SizeVT() (n int) {
 	if m.Grace != nil {
 		l = m.Grace.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.HasGaps {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -16413,6 +16430,26 @@ func (m *View) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 4601:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasGaps", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.HasGaps = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

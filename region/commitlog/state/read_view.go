@@ -29,6 +29,7 @@ type View struct {
 	BackfillProblem   string       // why that copy is waiting. Only a shard's StoredConversations sets it
 	MissingRow        uint64       // the last row in which an event arrived without its content, or 0
 	DroppedRow        uint64       // the last row that dropped the replica, or 0
+	HasGaps           bool         // some events count as lost
 	Grace             *logpb.Grace // set while the replica waits to be dropped
 	NeedsReplica      bool         // a member's home is here, or a member is moving here
 	IsKept            bool         // it is an empty room, and this region is its keeper
@@ -223,6 +224,7 @@ func (c *conversation) view(region string) *View {
 		MissingRow:        c.missingRow,
 		DroppedRow:        c.droppedRow,
 		Grace:             c.grace,
+		HasGaps:           len(c.gaps) > 0,
 		NeedsReplica:      c.membersAt(region) > 0,
 		Active:            c.lastListedAt.Stamp,
 		Zone:              c.zone,
