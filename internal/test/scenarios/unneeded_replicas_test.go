@@ -194,6 +194,22 @@ func TestDropsPauseWhileContentIsMissingFromADatabase(t *testing.T) {
 	})
 }
 
+func TestDropsPauseUntilARecoveredRegionIsRestored(t *testing.T) {
+	withTrimming(t, worldtest.Config{}, func(t *testing.T, w *world, _ func(bool)) {
+		w.bb.Replicas.SetPeriod(grace)
+		tea, _ := w.visit()
+		w.cc.user("cid")
+		w.cc.destroy()
+		w.cc.nodes.Configure = worldtest.WithoutDatabase
+		w.cc.start()
+
+		w.bb.requireKept(tea, "kept because drops are paused for cc")
+		w.cc.nodes.Configure = nil
+		w.cc.restart()
+		w.bb.waitForDrop(tea)
+	})
+}
+
 func TestPeriodsStartWhenEveryRegionIsFinalized(t *testing.T) {
 	cfg := withGrace(worldtest.Config{EntryVersions: map[string]uint32{"cc": state.VersionGrace - 1}})
 	run(t, cfg, func(t *testing.T, w *world) {
