@@ -209,3 +209,15 @@ test('a thread’s count is requested again if it predates the room’s mark and
   await settle();
   assert.equal(t.client.threads.unreadOf(t.conv, root), 0);
 });
+
+test('a room’s count is requested again if a read mark from another device has overtaken it', async () => {
+  const t = await Tab.start({ conversations: [room({ id: 'another' })], more: true });
+  t.client.directory.listMore();
+  await t.socket.frame(room());
+  await t.socket.frame({ t: 'mark', conv: CONV, from: t.client.me, upto: `${US}:4` });
+  const older = room({ head: `${US}:5`, unread: { messages: 2 } });
+  await t.socket.answer('list', { t: 'conversations', conversations: [older] });
+
+  await t.socket.answer('info', room({ head: `${US}:5`, read: `${US}:4`, unread: { messages: 1 } }));
+  assert.equal(t.conv.counter.total.messages, 1);
+});

@@ -628,7 +628,7 @@ export class Client {
       if (mark.from === this.me) {
         c.readTo(cursor, this.me);
         this.threads.onRoomMark(c, cursor);
-        if (!c.counter.isExact) this.directory.refresh(c);
+        this.directory.onMark(c);
       } else if (c.isOneToOne) c.seen = Cursor.max(c.seen, cursor);
     }
   }

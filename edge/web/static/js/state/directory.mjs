@@ -18,6 +18,8 @@ export class Directory {
   #taken = 0;
   /** @type {WeakMap<Conversation, number>} the number of each one's latest description */
   #described = new WeakMap();
+  /** @type {WeakMap<Conversation, number>} the number that each one's latest read mark has among the descriptions */
+  #marked = new WeakMap();
   /** How many it had taken when this connection began. */
   #takenBefore = 0;
 
@@ -115,6 +117,15 @@ export class Directory {
   onEvent(c, event) {
     const isListed = this.#described.get(c) > this.#takenBefore;
     if (!isListed && !c.asking && this.lastEvent && isAfter(event, this.lastEvent)) this.refresh(c);
+  }
+
+  /**
+   * Asks for the unread count again if the user's new read mark has left it in doubt.
+   * @param {Conversation} c
+   */
+  onMark(c) {
+    this.#marked.set(c, ++this.#taken);
+    if (!c.counter.isExact) this.refresh(c);
   }
 
   // catchUp lists the conversations that became active without a connection, and those whose cursors did not fit hello.
@@ -233,6 +244,7 @@ export class Directory {
     }
     if (!Cursor.covers(read, c.read)) client.marks.add(c); // what was sent has not arrived
     c.readTo(read, client.me);
+    if (!c.counter.isExact && this.#marked.get(c) > asked) this.refresh(c); // a read mark has overtaken the count
     if (c.counter.missesEdit) client.after(() => c.counter.missesEdit && this.refresh(c), EDIT_RECOUNT);
     return c;
   }
