@@ -221,3 +221,15 @@ test('a room’s count is requested again if a read mark from another device has
   await t.socket.answer('info', room({ head: `${US}:5`, read: `${US}:4`, unread: { messages: 1 } }));
   assert.equal(t.conv.counter.total.messages, 1);
 });
+
+test('a reply that is sent and deleted while its thread’s count is under way is not unread', async () => {
+  const t = await Tab.start({ conversations: [room({ head: `${US}:4` })] });
+  const root = `${US}/1`;
+  const last = { id: `${US}/4`, from: 'bob', ts: 40 };
+  const thread = { conv: CONV, root, following: true, unread: 1, unread_in_thread: 1, last_reply: last };
+  await t.socket.frame(event(US, 5, 50, { ref: root, in_thread: true }));
+  await t.socket.frame(event(US, 6, 60, { kind: 'delete', ref: `${US}/5`, thread: root, text: undefined }));
+  await t.socket.answer('threads', { t: 'threads', threads: [thread] });
+  await settle();
+  assert.equal(t.client.threads.unreadOf(t.conv, root), 1);
+});

@@ -89,7 +89,8 @@ export class ThreadMark {
   catchUp(crossed, me) {
     let isCertain = true;
     for (const event of crossed) {
-      const { kind, thread } = event;
+      const { kind, thread, ref } = event;
+      if (kind === 'delete' && ref) this.news.delete(ref); // a later count would leave it on top
       if (kind === 'message' && this.#followsLast(event)) this.#note(event, me);
       else if (kind === 'message') isCertain &&= !this.#isUnread(event, me) || !this.#isAmbiguous(event);
       else if (kind === 'delete' || (kind === 'edit' && thread)) isCertain &&= this.unread.replies === 0;
