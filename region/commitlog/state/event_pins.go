@@ -183,7 +183,7 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 	hasRemoved := false
 	for _, p := range pins {
 		id := pinnedID(p.GetEvent())
-		isOutdated, err := t.isDeleted(c.id, id)
+		isOutdated, err := t.isPastPinning(c.id, id)
 		if err != nil {
 			return err
 		}
@@ -227,6 +227,20 @@ func (t *txn) setPins(c *conversation, pins ...*logpb.Pin) error {
 		}
 	}
 	return nil
+}
+
+// isPastPinning reports whether a message is deleted, or has arrived without its content.
+func (t *txn) isPastPinning(conv event.Conv, id event.ID) (bool, error) {
+	if isDeleted, err := t.isDeleted(conv, id); err != nil || isDeleted {
+		return isDeleted, err
+	}
+	e, err := t.Event(conv, id)
+	return e != nil && t.hasExpiredElsewhere(e), err
+}
+
+// hasExpiredElsewhere reports whether a message lacks its content. If it has expired, no deletion comes with it.
+func (t *txn) hasExpiredElsewhere(e *event.Event) bool {
+	return t.version >= versionExpiredPins && e.Kind == event.KindMessage && e.IsDeleted()
 }
 
 // deletePin removes all stored state about a message's pin. It runs for every deleted message, and readers of the pins

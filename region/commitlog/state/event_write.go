@@ -100,6 +100,11 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if e.IsDeleted() { // the Raft entry may contain the deleted content
 		t.recordDeletion()
 	}
+	if t.hasExpiredElsewhere(e) { // a backfill brings the pin first
+		if err := t.deletePin(c.id, e.ID()); err != nil {
+			return err
+		}
+	}
 
 	if err := t.recordFileUses(e, arrived.Files); err != nil {
 		return err

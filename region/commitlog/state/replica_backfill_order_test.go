@@ -129,3 +129,18 @@ func TestStoredRowsSayThatTheirEventsWereBackfilled(t *testing.T) {
 	require.Equal(t, []string{event.KindJoin, event.KindJoin, event.KindMessage}, all)
 	require.Equal(t, []string{event.KindJoin}, recent)
 }
+
+func TestMessageThatExpiredBeforeItsBackfillIsNotPinned(t *testing.T) {
+	for _, pageSize := range []int{1, 10} {
+		rs := newRetentionRegions(t, "aa", "bb")
+		aa := rs.at("aa")
+		conv := aa.room("ann")
+		aa.do(pin(conv, "ann", event.KindPin, aa.say(conv, "ann", "old")))
+		aa.keep(nil, 7)
+		aa.wait(8 * dayMillis)
+		aa.requirePins(conv)
+
+		rs.joinLate(conv, pageSize)
+		rs.at("bb").requirePins(conv)
+	}
+}

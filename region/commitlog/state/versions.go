@@ -328,4 +328,6 @@ const (
 	// versionEarlyReactions is the first version that indexes a reaction under its message's author when that message
 	// arrives later: see read_activity_reactions.go.
 	versionEarlyReactions = 10
+	// versionExpiredPins is the first version in which a message that has expired before it arrives has no pin.
+	versionExpiredPins = 10
 )
