@@ -76,6 +76,7 @@ homes.follow_users: boolean
 homes.period: duration
 homes.closed_regions: list
 homes.closed_regions.*: text
+drop_replicas_after: duration
 zones: map
 zones.*: list
 zones.*.*: text
