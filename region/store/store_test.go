@@ -107,10 +107,11 @@ func (s *testRegion) say(conv event.Conv, from, text string) event.ID {
 	return s.do(conv, &logpb.Command{PostEvent: &logpb.Event{Conv: conv[:], From: from, Key: event.NewRoom().String(), Kind: event.KindMessage, Text: text}})
 }
 
-// written waits until all messages are in the database.
+// written waits until all messages are in the database, and any restore has ended.
 func (s *testRegion) written(st *Store) {
 	s.t.Helper()
 	for i, shard := range s.Shards() {
+		require.Eventually(s.t, func() bool { return st.IsReady(i) }, 5*time.Minute, time.Millisecond, "shard %d", i)
 		end, err := shard.LastRow(s.t.Context())
 		require.NoError(s.t, err)
 		bootstrap, err := shard.Bootstrap(s.t.Context())
