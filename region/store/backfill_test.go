@@ -18,13 +18,17 @@ import (
 	"github.com/parley-chat/parley/region/job"
 )
 
-// eventsRead returns how many rows of events all sessions have read. They report that as they end, so the store must be
-// stopped.
-func (r *movingReplica) eventsRead() int {
+// awaitOtherSessions waits until a database's sessions have ended, and have thus reported their statistics.
+func awaitOtherSessions(t testing.TB, url string) {
+	t.Helper()
 	const others = "SELECT '' FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
-	for len(rows(r.t, r.url, others)) > 0 { // polls the view
+	for len(rows(t, url, others)) > 0 { // polls the view
 	}
+}
 
+// eventsRead returns how many rows of events all sessions have read. The store must be stopped.
+func (r *movingReplica) eventsRead() int {
+	awaitOtherSessions(r.t, r.url)
 	n, err := strconv.Atoi(rows(r.t, r.url,
 		"SELECT (seq_tup_read + idx_tup_fetch)::text FROM pg_stat_user_tables WHERE relname = 'events_us-east'")[0])
 	require.NoError(r.t, err)

@@ -23,6 +23,9 @@ type partition struct {
 
 	renewals  int64
 	positions []shardPosition // by shard
+	// reads counts how often writers have read the positions, which they do every second. That is the only sign of an
+	// idle region that runs 1.2.0 or earlier, because it renews no claim. Only PostgreSQL counts them.
+	reads int64
 }
 
 type shardPosition struct {
@@ -58,9 +61,10 @@ func (p partition) shardCount() int {
 	return p.positions[len(p.positions)-1].Shard + 1 // even an idle shard has a position
 }
 
-// isUnchanged reports whether nobody has written to the partition since an earlier look at it.
+// isUnchanged reports whether no writer has used the partition since an earlier look at it.
 func (p partition) isUnchanged(earlier partition) bool {
-	return p.claim == earlier.claim && p.renewals == earlier.renewals && slices.Equal(p.positions, earlier.positions)
+	return p.claim == earlier.claim && p.renewals == earlier.renewals && p.reads == earlier.reads &&
+		slices.Equal(p.positions, earlier.positions)
 }
 
 // String names the partition and its log for operators.
@@ -103,7 +107,7 @@ func (s *Store) readClaim(ctx context.Context, queries map[string]string) (c cla
 	return c, err
 }
 
-// readPartition returns the partition's claim and positions.
+// readPartition returns the partition's claim, positions and signs of use. It isn't such a sign itself.
 func (s *Store) readPartition(ctx context.Context, queries map[string]string) (p partition, err error) {
 	b := &pgx.Batch{}
 	s.queueClaim(b, queries, func(c claim) error {
@@ -118,6 +122,9 @@ func (s *Store) readPartition(ctx context.Context, queries map[string]string) (p
 		p.positions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[shardPosition])
 		return err
 	})
+	if query, ok := queries["position_reads"]; ok {
+		b.Queue(query, s.cfg.Region).QueryRow(func(row pgx.Row) error { return row.Scan(&p.reads) })
+	}
 
 	err = s.pool.SendBatch(ctx, b).Close()
 	return p, err

@@ -97,6 +97,7 @@ func planCases(size int) []planCase {
 		c("claim_renewals", 1),
 		c("claim_write", 1, "id", "log", 4, "id", "log", 0),
 		c("positions", 64),
+		c("position_reads", 64),
 		c("conversations", 1, onlyHuge, "{room}", "{name}", `{""}`, `{""}`, null),
 		c("conversations_among", 1, onlyHuge),
 		c("delete_conversations", 1, onlyHuge),

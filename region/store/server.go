@@ -78,7 +78,7 @@ func isAtLeast(version string, year, release int) bool {
 var statements embed.FS
 
 // queries returns the SQL statements by the names of their files. CockroachDB's have all hints but the rejected ones.
-// PostgreSQL has no hints, so sql/postgres replaces the statements whose joins it may plan badly.
+// sql/postgres has PostgreSQL's own statements, such as those whose joins it may plan badly without hints.
 func (s server) queries(rejectedHints ...string) (map[string]string, error) {
 	files, err := fs.Glob(statements, "sql/*.sql")
 	if err != nil {

@@ -50,7 +50,7 @@ func runsOf(page *wire.Page) (texts []string) {
 // ben joins from bb in the middle, so the message's changes are on both sides of that region's history start.
 func TestLinkedMessageComesInItsCurrentState(t *testing.T) {
 	withDatabase := twoRegions
-	withDatabase.Database = storetest.Database(t)
+	withDatabase.Database = storetest.ForVirtualTime(t).Database(t)
 	withDatabase.Configure = func(c *config.Config) { c.Log.Keep = time.Second }
 
 	for name, cfg := range map[string]worldtest.Config{"in another region": twoRegions, "in the database": withDatabase} {

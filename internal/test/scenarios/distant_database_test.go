@@ -30,7 +30,7 @@ type distantDatabase struct {
 // room, which all have one text.
 func withDistantDatabase(t *testing.T, voters, messages int, text string) *distantDatabase {
 	slowtest.Mark(t, "check-simulation")
-	url := storetest.Database(t)
+	url := storetest.ForVirtualTime(t).Database(t)
 	distantURL, link := linkToDatabase(t, url)
 	w := newWorld(t, worldtest.Config{
 		Regions:  []string{"aa", "bb"},

@@ -21,7 +21,7 @@ import (
 
 func TestChatContinuesWhileATableIsLocked(t *testing.T) {
 	slowtest.Mark(t, "check-simulation")
-	url := storetest.Database(t)
+	url := storetest.ForVirtualTime(t).Database(t)
 
 	testHungDatabase(t, url, func() func() {
 		conn, err := pgx.Connect(t.Context(), url)
@@ -34,7 +34,7 @@ func TestChatContinuesWhileATableIsLocked(t *testing.T) {
 
 func TestChatContinuesWhileTheDatabaseIsSilent(t *testing.T) {
 	slowtest.Mark(t, "check-simulation")
-	url, link := linkToDatabase(t, storetest.Database(t))
+	url, link := linkToDatabase(t, storetest.ForVirtualTime(t).Database(t))
 
 	testHungDatabase(t, url, func() func() {
 		require.NoError(t, link.Cut("nodes", "database"))

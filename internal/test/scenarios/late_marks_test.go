@@ -66,7 +66,7 @@ func TestLateReplicaGetsTheMarksBackFromAnotherRegion(t *testing.T) {
 
 func TestLateReplicaGetsTheMarksBackFromTheDatabase(t *testing.T) {
 	cfg := twoRegions
-	cfg.Database = storetest.Database(t)
+	cfg.Database = storetest.ForVirtualTime(t).Database(t)
 	run(t, cfg, func(t *testing.T, w *world) {
 		bb := w.Region("bb")
 		bb.SignIn("eva")

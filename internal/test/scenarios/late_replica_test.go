@@ -39,7 +39,7 @@ type lateReplica struct {
 // withLateReplica runs a test in virtual time, once bb's partition has the room's history.
 func withLateReplica(t *testing.T, version uint32, test func(*testing.T, *lateReplica)) {
 	cfg := worldtest.Config{
-		Database:      storetest.Database(t),
+		Database:      storetest.ForVirtualTime(t).Database(t),
 		EntryVersions: map[string]uint32{"aa": version, "bb": version, "cc": version},
 		Configure:     func(c *config.Config) { c.Log.Keep = 10 * time.Second },
 	}

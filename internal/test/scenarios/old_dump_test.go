@@ -56,7 +56,7 @@ func withOldDump(t *testing.T, test func(*testing.T, *oldDump)) {
 }
 
 func withOldDumpIn(t *testing.T, cfg worldtest.Config, test func(*testing.T, *oldDump)) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	cfg.Database = server.Database(t)
 	cfg.Configure = func(c *config.Config) {
 		c.Log.Keep = 2 * time.Second

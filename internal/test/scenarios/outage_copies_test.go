@@ -41,7 +41,7 @@ func inEachOutage(t *testing.T, test func(t *testing.T, w *world, r *agedRoom, e
 		})
 	})
 	t.Run("database", func(t *testing.T) {
-		server := storetest.Shared(t)
+		server := storetest.ForVirtualTime(t)
 		cfg := withShortKeep(server.Database(t))
 		cfg.Regions = append(cfg.Regions, "cc")
 		run(t, cfg, func(t *testing.T, w *world) {

@@ -239,7 +239,7 @@ func withShortKeep(database string) worldtest.Config {
 }
 
 func TestPeopleReadRecentMessagesWhileTheDatabaseIsDown(t *testing.T) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	database := server.Database(t)
 	run(t, withShortKeep(database), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)
@@ -252,7 +252,7 @@ func TestPeopleReadRecentMessagesWhileTheDatabaseIsDown(t *testing.T) {
 
 func TestPeopleReadRecentMessagesWhileTheDatabaseIsSilent(t *testing.T) {
 	slowtest.Mark(t, "check-simulation")
-	url, link := linkToDatabase(t, storetest.Database(t))
+	url, link := linkToDatabase(t, storetest.ForVirtualTime(t).Database(t))
 	r := newAgedRoom(t, worldtest.New(t, withShortKeep(url)))
 	r.waitUntilTrimmed()
 
@@ -318,7 +318,7 @@ func TestLocalPagesReachLateMessagesBelowTheHistoryStart(t *testing.T) {
 }
 
 func TestLocalPagesReachLateMessagesBehindTrimmedOnes(t *testing.T) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	database := server.Database(t)
 	run(t, withShortKeep(database), func(t *testing.T, w *world) {
 		r := newAgedRoom(t, w.World)

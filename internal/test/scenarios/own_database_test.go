@@ -37,7 +37,7 @@ const afterSilence = time.Minute
 
 // withInstallation runs a test in virtual time. By default, the installation has only aa.
 func withInstallation(t *testing.T, cfg worldtest.Config, test func(*testing.T, *installation)) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	worldtest.InVirtualTime(t, func(t *testing.T) { test(t, newInstallation(t, server, cfg)) })
 }
 

@@ -25,7 +25,7 @@ import (
 func withDatabase(t *testing.T, regions ...string) *world {
 	t.Helper()
 	slowtest.Mark(t, "check-simulation")
-	return newWorld(t, worldtest.Config{Regions: regions, Database: storetest.Database(t)})
+	return newWorld(t, worldtest.Config{Regions: regions, Database: storetest.ForVirtualTime(t).Database(t)})
 }
 
 // waitUntilStored waits until the database has all rows of the region's commit log.
@@ -64,7 +64,7 @@ func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
 func testOldPassword(t *testing.T, version uint32) {
 	w := newWorld(t, worldtest.Config{
 		Regions:       []string{"aa"},
-		Database:      storetest.Database(t),
+		Database:      storetest.ForVirtualTime(t).Database(t),
 		EntryVersions: map[string]uint32{"aa": version},
 	})
 	aa := w.aa

@@ -15,7 +15,7 @@ import (
 )
 
 func TestSearchAndReportsContinueWhileTheDatabaseIsDown(t *testing.T) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	url := server.Database(t)
 	w := worldtest.New(t, worldtest.Config{
 		Regions:   []string{"aa"},

@@ -20,7 +20,7 @@ import (
 
 // withTrimming runs a test in a world whose regions share a database, and trim their logs after two seconds.
 func withTrimming(t *testing.T, cfg worldtest.Config, test func(t *testing.T, w *world, setDatabase func(isUp bool))) {
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	cfg.Database = server.Database(t)
 	cfg.Configure = func(c *config.Config) { c.Log.Keep = 2 * time.Second }
 	run(t, cfg, func(t *testing.T, w *world) {

@@ -188,7 +188,7 @@ func (tr *traces) scanDatabase(url string) map[string]state.UserData {
 }
 
 func TestErasureLeavesOnlyWhatEachDatabaseTableDeclares(t *testing.T) {
-	url := storetest.Database(t)
+	url := storetest.ForVirtualTime(t).Database(t)
 	run(t, withEarlyVersion(worldtest.Config{Database: url}), func(t *testing.T, w *world) {
 		tr := w.fillTables()
 		filled := tr.scanDatabase(url)

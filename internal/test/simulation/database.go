@@ -62,7 +62,7 @@ type dump struct {
 // of its goroutines doesn't always repeat.
 func createDatabases(t testing.TB, s *Scenario) databases {
 	t.Helper()
-	dbs := databases{server: storetest.Shared(t), of: make(map[string]*database)}
+	dbs := databases{server: storetest.ForVirtualTime(t), of: make(map[string]*database)}
 	create := func(regions ...string) string {
 		url := dbs.server.Database(t)
 		_, err := store.Migrate(t.Context(), url, store.Regions{Names: regions})

@@ -169,7 +169,7 @@ func playExactly(t *testing.T, s *Scenario, request playRequest) playResponse {
 // report it in errors. Only Linux has such a path, so elsewhere it returns "".
 func startDatabase(t *testing.T) string {
 	t.Helper()
-	server := storetest.Shared(t)
+	server := storetest.ForVirtualTime(t)
 	if runtime.GOOS != "linux" {
 		return ""
 	}

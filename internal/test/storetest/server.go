@@ -56,6 +56,17 @@ func Shared(t testing.TB) *Server {
 	return shared.server
 }
 
+var uncounted sync.Once
+
+// ForVirtualTime is Shared for tests in virtual time. It stops the server's statistics for the whole package, because
+// nodes take them as a sign of a running region, and PostgreSQL updates them in real time.
+func ForVirtualTime(t testing.TB) *Server {
+	t.Helper()
+	s := Shared(t)
+	uncounted.Do(func() { s.administer(t, "ALTER ROLE %s SET track_counts = off", pgserver.User) })
+	return s
+}
+
 // New returns a server for one test alone.
 func New(t testing.TB) *Server {
 	t.Helper()

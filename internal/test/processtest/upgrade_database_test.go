@@ -1,0 +1,159 @@
+package processtest
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/region/event"
+)
+
+// storedRegion is a region with one node and a database, in which ann has a room.
+type storedRegion struct {
+	*serveProcesses
+
+	database string
+	room     event.Conv
+	texts    []string // of the room
+}
+
+// startFormerWithDatabase starts the released binary on a database that it has created.
+func startFormerWithDatabase(t *testing.T) *storedRegion {
+	t.Helper()
+	require.NotEmpty(t, formerProgram, "FORMER_PARLEY: want the released binary to upgrade from")
+	r := &storedRegion{serveProcesses: newProcesses(t), database: storetest.Database(t)}
+	r.migrate(formerProgram)
+	r.restart(formerProgram)
+
+	ann := r.connect("ann", "us-east", 0)
+	defer ann.Close()
+	room, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "a room"})
+	require.NoError(t, err)
+	r.room = room.ID
+	r.say("before the migration")
+	return r
+}
+
+func (r *storedRegion) migrate(program string) {
+	r.t.Helper()
+	out, err := output(r.t, run(r.t, program, "store", "migrate", "--store", r.database))
+	require.NoError(r.t, err, out)
+}
+
+// restart stops the node if it is running, and starts it with a program.
+func (r *storedRegion) restart(program string) {
+	r.t.Helper()
+	r.nodes[0].end(os.Interrupt)
+	r.configureNode(0, program, fmt.Sprintf(`
+region: us-east
+node: us-east-1
+data_dir: data-0
+log: { shards: 2 }
+store: { url: %q }`, r.database))
+	r.start(0)
+}
+
+// say adds a message, and waits until the database has all of them.
+func (r *storedRegion) say(text string) {
+	r.t.Helper()
+	ann := r.connect("ann", "us-east", 0)
+	defer ann.Close()
+	ann.say(r.room, text)
+	r.texts = append(r.texts, text)
+
+	until(r.t, func() string {
+		found := history(r.t, r.database, "SELECT text FROM events WHERE kind = 'message' ORDER BY ts, n")
+		if !slices.Equal(found, r.texts) {
+			return fmt.Sprintf("the database has %q, not %q", found, r.texts)
+		}
+		return ""
+	})
+	r.awaitHistory()
+}
+
+// awaitHistory waits until ann can read all messages.
+func (r *storedRegion) awaitHistory() {
+	r.t.Helper()
+	ann := r.connect("ann", "us-east", 0)
+	defer ann.Close()
+
+	until(r.t, func() string {
+		page, err := ann.History(r.t.Context(), wire.History{Conv: r.room})
+		if err != nil {
+			return err.Error()
+		}
+		var found []string
+		for _, e := range page.Events {
+			if e.Kind == event.KindMessage {
+				found = append(found, e.Text)
+			}
+		}
+		if !slices.Equal(found, r.texts) {
+			return fmt.Sprintf("the history has %q, not %q", found, r.texts)
+		}
+		return ""
+	})
+}
+
+// awaitStatus waits until parley status prints a text.
+func (r *storedRegion) awaitStatus(text string) {
+	r.t.Helper()
+	until(r.t, func() string {
+		status := parley(r.t, "status", "--admin", r.admin(0)).Out
+		if !strings.Contains(strings.Join(strings.Fields(status), " "), text) {
+			return fmt.Sprintf("status lacks %q:\n%s", text, status)
+		}
+		return ""
+	})
+}
+
+func TestReleaseRunsOnTheMigratedDatabaseUntilFinalizingBindsIt(t *testing.T) {
+	slowtest.Mark(t, "check-upgrade")
+	t.Parallel()
+	r := startFormerWithDatabase(t)
+
+	r.migrate(build(t))
+	r.say("after the migration")
+	r.restart(build(t))
+	r.say("after the upgrade")
+	r.restart(formerProgram)
+	r.say("after the rollback")
+
+	r.restart(build(t))
+	require.Empty(t, parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0)).Failure())
+	r.say("after finalizing")
+	own := r.database
+	r.database = storetest.Database(t)
+	r.migrate(build(t))
+	r.restart(build(t))
+	r.awaitStatus("wrong database: it has no history")
+
+	r.database = own
+	r.restart(build(t))
+	r.say("after the mix-up")
+}
+
+func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
+	slowtest.Mark(t, "check-upgrade")
+	if formerEntries == "2" {
+		t.Skip("the first release gives no sign while it is idle")
+	}
+	t.Parallel()
+	old := startFormerWithDatabase(t)
+	old.migrate(build(t))
+
+	fresh := &storedRegion{serveProcesses: newProcesses(t), database: old.database, room: old.room, texts: old.texts}
+	fresh.restart(build(t))
+	fresh.awaitStatus("a running region writes there")
+	require.Empty(t, history(t, old.database, "SELECT id FROM claims"))
+
+	old.nodes[0].end(os.Interrupt)
+	fresh.awaitHistory()
+}
