@@ -77,6 +77,15 @@ func New(t testing.TB) *Server {
 	return s
 }
 
+// Standby returns another server, which replicates this one until it is promoted.
+func (s *Server) Standby(t testing.TB) *Server {
+	t.Helper()
+	standby, err := s.NewStandby(t.Context())
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, standby.Remove()) })
+	return &Server{Server: standby}
+}
+
 // needPostgres skips a test if PostgreSQL is missing, or if the run is for CockroachDB.
 func needPostgres(t testing.TB) {
 	t.Helper()

@@ -43,6 +43,23 @@ type Server struct {
 
 // New creates and starts a server whose data is temporary, and isn't synced to disk. Remove ends it.
 func New(ctx context.Context) (*Server, error) {
+	return newTemporary(ctx, func(s *Server) error { return s.createData(ctx) })
+}
+
+// NewStandby is like New, but the new server replicates this one.
+func (s *Server) NewStandby(ctx context.Context) (*Server, error) {
+	return newTemporary(ctx, func(standby *Server) error {
+		out, err := standby.Command("pg_basebackup", "--pgdata=data", "--dbname="+s.URL("postgres"),
+			"--write-recovery-conf", "--checkpoint=fast", "--no-sync").CombinedOutput()
+		if err != nil {
+			return fmt.Errorf("pg_basebackup: %w\n%s", err, out)
+		}
+		return nil
+	})
+}
+
+// newTemporary starts a server in a temporary directory, once createData has filled that.
+func newTemporary(ctx context.Context, createData func(*Server) error) (*Server, error) {
 	s := &Server{}
 	if os.Geteuid() == 0 {
 		s.user = nobody()
@@ -52,7 +69,7 @@ func New(ctx context.Context) (*Server, error) {
 	}
 	s.dir = s.temp
 
-	if err := s.createData(ctx); err != nil {
+	if err := createData(s); err != nil {
 		return nil, errors.Join(err, s.Remove())
 	}
 	if err := s.Start(ctx); err != nil {
