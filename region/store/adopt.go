@@ -54,7 +54,16 @@ func (s *Store) Adopt(ctx context.Context, isDryRun bool) (Adoption, error) {
 	if !m.log.canRecord {
 		return Adoption{}, feature.OwnPartition.MissingIn(s.cfg.Region)
 	}
-	if want := m.found.shardCount(); want != 0 && want != len(c.shards) {
+
+	var want int
+	err = s.runUnchecked(ctx, func(ctx context.Context, queries map[string]string) (err error) {
+		want, err = s.wantedShards(ctx, queries, m.found, len(c.shards))
+		return err
+	})
+	if err != nil {
+		return Adoption{}, err
+	}
+	if want != len(c.shards) {
 		return Adoption{}, fmt.Errorf("the database has %s, with %d shards: want a database without history, "+
 			"or one with %d shards", m.found, want, len(c.shards))
 	}

@@ -111,6 +111,8 @@ func TestTheBacklogNamesARestoreOrACopy(t *testing.T) {
 		"restoring the commit log": func(site *testRegion, _ event.Conv) {
 			rows(site.t, site.cfg.URL, `INSERT INTO written (region, shard, origin, upto)
 				VALUES ('us-east', 0, 'us-east.1', 1), ('us-east', 1, 'us-east.1', 1)`)
+			rows(site.t, site.cfg.URL, `INSERT INTO claims (region, id, log, shards, renewals)
+				VALUES ('us-east', 'id', 'us-east.1', 2, 0)`)
 		},
 		"copying the commit log's state": func(site *testRegion, room event.Conv) {
 			last, err := site.ShardOf(room).LastRow(site.t.Context())

@@ -89,27 +89,6 @@ func (e *mismatchError) Error() string {
 
 func (e *mismatchError) Unwrap() error { return shard.ErrUnavailable }
 
-// ShardsError means that a new log has another number of shards than the log whose history it would restore.
-type ShardsError struct {
-	Has, Want int
-
-	found partition
-}
-
-func (e *ShardsError) Error() string {
-	return fmt.Sprintf("log.shards: this region's new commit log has %d shards, but the database has %s, with %d: "+
-		"stop all nodes, empty their data_dir, and set log.shards to %d. If that is another region's database, "+
-		"correct store.url instead", e.Has, e.found, e.Want, e.Want)
-}
-
-// checkShards returns a *ShardsError unless a log with some shards can restore a partition.
-func checkShards(p partition, shards shard.Set) error {
-	if want := p.shardCount(); want != 0 && want != len(shards) {
-		return &ShardsError{Has: len(shards), Want: want, found: p}
-	}
-	return nil
-}
-
 func newClaimChecker(s *Store, shards shard.Set) *claimChecker {
 	c := &claimChecker{s: s, shards: shards, wake: job.NewSignal(), fatal: make(chan error, 1)}
 	c.next.Store(&pendingCheck{done: make(chan struct{})})
@@ -212,7 +191,11 @@ func (c *claimChecker) judge(ctx context.Context, queries map[string]string) (v 
 
 	if right != mayUse {
 		mismatch := c.observe(v.log, v.found)
-		mismatch.mayTakeOver = right == mayTakeOver && c.requireSameShards(v.found)
+		if right == mayTakeOver {
+			if mismatch.mayTakeOver, err = c.requireSameShards(ctx, queries, v.found); err != nil {
+				return v, err
+			}
+		}
 		if !mismatch.mayTakeOver || !mismatch.isSilent || !isWriter {
 			v.mismatch = mismatch
 			return v, nil
@@ -241,12 +224,16 @@ func (c *claimChecker) observe(log logIdentity, p partition) *mismatchError {
 }
 
 // requireSameShards reports whether the log can restore a partition, and otherwise has the node stop.
-func (c *claimChecker) requireSameShards(p partition) bool {
-	err := checkShards(p, c.shards)
-	if err != nil && len(c.fatal) == 0 {
-		c.fatal <- err
+func (c *claimChecker) requireSameShards(ctx context.Context, queries map[string]string, p partition) (bool, error) {
+	want, err := c.s.wantedShards(ctx, queries, p, len(c.shards))
+	if err != nil {
+		return false, err
 	}
-	return err == nil
+
+	if want != len(c.shards) && len(c.fatal) == 0 {
+		c.fatal <- &ShardsError{Has: len(c.shards), Want: want, found: p}
+	}
+	return want == len(c.shards), nil
 }
 
 // take claims a partition under an ID, and then records that in the log. If it is interrupted in between, the claim

@@ -50,17 +50,6 @@ func (p partition) origins() (origins []string) {
 // isEmpty reports whether no log has used the partition.
 func (p partition) isEmpty() bool { return p.ID == "" && len(p.origins()) == 0 }
 
-// shardCount returns the number of shards of the log that has written the partition's history, or 0 if it has none.
-func (p partition) shardCount() int {
-	switch {
-	case len(p.origins()) == 0:
-		return 0
-	case p.ID != "":
-		return p.Shards
-	}
-	return p.positions[len(p.positions)-1].Shard + 1 // even an idle shard has a position
-}
-
 // isUnchanged reports whether no writer has used the partition since an earlier look at it.
 func (p partition) isUnchanged(earlier partition) bool {
 	return p.claim == earlier.claim && p.renewals == earlier.renewals && p.reads == earlier.reads &&

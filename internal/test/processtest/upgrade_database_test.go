@@ -148,6 +148,12 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 	t.Parallel()
 	old := startFormerWithDatabase(t)
 	old.migrate(build(t))
+	until(t, func() string { // a release that copies records takes a second to give its idle shards a position
+		if shards := history(t, old.database, "SELECT DISTINCT shard::text FROM records"); len(shards) == 1 {
+			return "only one shard has copied its records"
+		}
+		return ""
+	})
 
 	fresh := &storedRegion{serveProcesses: newProcesses(t), database: old.database, room: old.room, texts: old.texts}
 	fresh.restart(build(t))
