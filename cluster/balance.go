@@ -22,6 +22,18 @@ const (
 	minLeaderChecks = 3
 )
 
+// handoverWait is the time in which a leader waits before it hands a shard over without need.
+type handoverWait struct {
+	checks    int
+	committed uint64 // the leader's last committed entry at the first check
+}
+
+// isFollowing reports whether a voter has caught up with the start of the wait. After an outage, Raft sends it no
+// entries for up to 10 seconds, and a transfer would block the shard in vain. An earlier version doesn't say.
+func (w handoverWait) isFollowing(r *clusterpb.FoundReply) bool {
+	return r.Committed == nil || r.GetCommitted() >= w.committed
+}
+
 // balanceLeaders hands a shard over if this node's disk is nearly full or slow, or if the shard's preferred leader is
 // present. The latter distributes the load, and returns leaderships to a node that was offline.
 func (m *voterManager) balanceLeaders(
@@ -41,26 +53,31 @@ func (m *voterManager) balanceLeaders(
 	isSlow := speed.SlowFor > 0
 	hasPreferred := slices.Contains(others, preferred)
 	if !isSlow && !hasPreferred {
-		m.leaderChecks[number] = 0
+		delete(m.handovers, number)
 		return nil
 	}
 
-	m.leaderChecks[number]++
-	if m.leaderChecks[number] <= minLeaderChecks {
+	wait, isWaiting := m.handovers[number]
+	if !isWaiting {
+		wait.committed = s.LastCommitted()
+	}
+	wait.checks++
+	if wait.checks <= minLeaderChecks {
+		m.handovers[number] = wait
 		return nil
 	}
-	m.leaderChecks[number] = 0
+	delete(m.handovers, number)
 
 	to := ""
 	if isSlow {
 		to = c.findSuccessor(ctx, s, others, func(r *clusterpb.FoundReply) bool {
 			// An earlier version doesn't report its speed, and would hand the shard back.
-			return r.DiskWaitMs != nil && speed.ShouldYieldTo(diskWait(r))
+			return r.DiskWaitMs != nil && speed.ShouldYieldTo(diskWait(r)) && wait.isFollowing(r)
 		})
 	}
 	if to == "" && hasPreferred {
 		to = c.findSuccessor(ctx, s, []string{preferred}, func(r *clusterpb.FoundReply) bool {
-			return speed.MayYieldTo(diskWait(r))
+			return speed.MayYieldTo(diskWait(r)) && wait.isFollowing(r)
 		})
 	}
 	return transfer(leader, to)

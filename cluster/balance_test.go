@@ -182,3 +182,20 @@ func TestEquallySlowDisksCauseNoElection(t *testing.T) {
 		require.Equal(t, terms, r.talkWhileHealthy(35*time.Second))
 	})
 }
+
+// After an outage, Raft waits up to 10 seconds before it sends entries to the voter again. A transfer in that time
+// would fail, and leave the shard without a leader meanwhile.
+func TestReturningVoterGetsItsShardOnlyOnceItReceivesEntries(t *testing.T) {
+	withDelayedDisks(t, func(t *testing.T, r *nodes, _ map[string]*delayedDisk) {
+		leaderOf := func(node string) string { return r.all[node].LocalShards()[0].Status().Leader }
+		r.stop("a")
+		time.Sleep(14 * time.Second) // virtual time: the longest wait has just begun
+		interim, err := r.all[leaderOf("b")].LocalShards()[0].Leader()
+		require.NoError(t, err)
+
+		r.start("a")
+		<-interim.Done()
+		time.Sleep(time.Second) // virtual time: less than the interval between attempts
+		require.Equal(t, "a", leaderOf("b"))
+	})
+}

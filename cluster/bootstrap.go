@@ -216,6 +216,7 @@ func (s *service) Found(_ context.Context, q *clusterpb.FoundRequest) (*clusterp
 			Failed:       local.CheckFitness() != nil || local.IsDiskLow() || s.cluster.isLeadershipDeclined(number),
 			DiskWaitMs:   new(s.cluster.DiskSpeed().Mean.Milliseconds()),
 			FreeReserves: new(s.cluster.freeReserves(local)),
+			Committed:    new(local.LastCommitted()),
 		}, nil
 	}
 

@@ -199,7 +199,7 @@ func (c *Cluster) open(ctx context.Context) error {
 		m := &voterManager{
 			cluster:          c,
 			leaderlessChecks: make(map[int]int),
-			leaderChecks:     make(map[int]int),
+			handovers:        make(map[int]handoverWait),
 			maxEntryVersions: make(map[string]uint32),
 		}
 		c.managing.Go(func() { m.run(c.lifetime) })

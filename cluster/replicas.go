@@ -115,7 +115,7 @@ func (m *voterManager) manageReplica(
 		return m.balanceLeaders(ctx, s, leader, voters, preferred)
 	}
 
-	m.leaderChecks[number] = 0
+	delete(m.handovers, number)
 	switch {
 	case !isWanted:
 		return c.dropIfRemoved(ctx, log, number)

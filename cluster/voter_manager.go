@@ -29,9 +29,9 @@ const (
 // placed region it does that shard by shard, see replicas.go.
 type voterManager struct {
 	cluster          *Cluster
-	leaderlessChecks map[int]int       // consecutive checks without a leader, by shard
-	leaderChecks     map[int]int       // checks since this node became the leader, by shard
-	maxEntryVersions map[string]uint32 // by voter: the highest version of entries that it can read, as last known
+	leaderlessChecks map[int]int          // consecutive checks without a leader, by shard
+	handovers        map[int]handoverWait // by shard that this node leads
+	maxEntryVersions map[string]uint32    // by voter: the highest version of entries that it can read, as last known
 }
 
 // run manages the voter until ctx ends.
@@ -142,7 +142,7 @@ func (m *voterManager) manageShard(ctx context.Context, number int, s *commitlog
 		return m.balanceLeaders(ctx, s, leader, voting, voting[number%len(voting)].Name)
 	}
 
-	m.leaderChecks[number] = 0
+	delete(m.handovers, number)
 	var notLeader *commitlog.NotLeader
 	if errors.As(err, &notLeader) && notLeader.Leader == "" {
 		m.leaderlessChecks[number]++

@@ -195,3 +195,6 @@ func (l *Leader) TransferTo(to string) error {
 
 // LastEntry returns the index of the last entry that this voter has.
 func (s *Shard) LastEntry() uint64 { return s.raft.LastIndex() }
+
+// LastCommitted returns the index of the last entry that this voter knows to be committed.
+func (s *Shard) LastCommitted() uint64 { return s.raft.CommitIndex() }

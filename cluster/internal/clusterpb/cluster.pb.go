@@ -817,6 +817,7 @@ type FoundReply struct {
 	Failed        bool                   `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`                                        // it must not lead the shard now
 	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"`      // the mean wait for its disk; absent from earlier versions
 	FreeReserves  *float64               `protobuf:"fixed64,6,opt,name=free_reserves,json=freeReserves,proto3,oneof" json:"free_reserves,omitempty"` // its free disk space, in multiples of its reserve; likewise
+	Committed     *uint64                `protobuf:"varint,7,opt,name=committed,proto3,oneof" json:"committed,omitempty"`                            // index of the last entry that it knows to be committed; likewise
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -889,6 +890,13 @@ func (x *FoundReply) GetDiskWaitMs() int64 {
 func (x *FoundReply) GetFreeReserves() float64 {
 	if x != nil && x.FreeReserves != nil {
 		return *x.FreeReserves
+	}
+	return 0
+}
+
+func (x *FoundReply) GetCommitted() uint64 {
+	if x != nil && x.Committed != nil {
+		return *x.Committed
 	}
 	return 0
 }
@@ -1763,7 +1771,7 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\rconversations\x18\x02 \x03(\v2\x15.parley.query.v1.ViewR\rconversations\":\n" +
 	"\fFoundRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
-	"\x05begin\x18\x02 \x01(\bR\x05begin\"\xd4\x01\n" +
+	"\x05begin\x18\x02 \x01(\bR\x05begin\"\x85\x02\n" +
 	"\n" +
 	"FoundReply\x12\x10\n" +
 	"\x03has\x18\x01 \x01(\bR\x03has\x12\x14\n" +
@@ -1772,9 +1780,12 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\x06failed\x18\x04 \x01(\bR\x06failed\x12%\n" +
 	"\fdisk_wait_ms\x18\x05 \x01(\x03H\x00R\n" +
 	"diskWaitMs\x88\x01\x01\x12(\n" +
-	"\rfree_reserves\x18\x06 \x01(\x01H\x01R\ffreeReserves\x88\x01\x01B\x0f\n" +
+	"\rfree_reserves\x18\x06 \x01(\x01H\x01R\ffreeReserves\x88\x01\x01\x12!\n" +
+	"\tcommitted\x18\a \x01(\x04H\x02R\tcommitted\x88\x01\x01B\x0f\n" +
 	"\r_disk_wait_msB\x10\n" +
-	"\x0e_free_reserves\"`\n" +
+	"\x0e_free_reservesB\f\n" +
+	"\n" +
+	"_committed\"`\n" +
 	"\fAdmitRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x12\n" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x12\n" +

@@ -818,6 +818,11 @@ func (m *FoundReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Committed != nil {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(*m.Committed))
+		i--
+		dAtA[i] = 0x38
+	}
 	if m.FreeReserves != nil {
 		i -= 8
 		binary.LittleEndian.PutUint64(dAtA[i:], uint64(math.Float64bits(float64(*m.FreeReserves))))
@@ -1913,6 +1918,9 @@ func (m *FoundReply) SizeVT() (n int) {
 	}
 	if m.FreeReserves != nil {
 		n += 9
+	}
+	if m.Committed != nil {
+		n += 1 + protohelpers.SizeOfVarint(uint64(*m.Committed))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -4157,6 +4165,26 @@ func (m *FoundReply) UnmarshalVT(dAtA []byte) error {
 			iNdEx += 8
 			v2 := float64(math.Float64frombits(v))
 			m.FreeReserves = &v2
+		case 7:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Committed", wireType)
+			}
+			var v uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.Committed = &v
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
