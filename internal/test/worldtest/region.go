@@ -129,13 +129,21 @@ func (r *Region) Destroy() {
 	}
 }
 
-// Backup makes a backup as parley admin backup does, and returns its directory.
-func (r *Region) Backup() string {
+// Backup makes a backup as parley admin backup does, and returns its directory. It waits while a new commit log is
+// taking the file storage over.
+func (r *Region) Backup() (dir string) {
 	r.world.t.Helper()
-	r.backups++
-	dir := filepath.Join(r.world.dir, fmt.Sprintf("backup-%s-%d", r.Name, r.backups))
-	_, err := r.Admin().Backup(r.world.t.Context(), dir, r.Name)
-	require.NoError(r.world.t, err)
+	attempt := func(context.Context) error {
+		r.backups++
+		dir = filepath.Join(r.world.dir, fmt.Sprintf("backup-%s-%d", r.Name, r.backups))
+		_, err := r.Admin().Backup(r.world.t.Context(), dir, r.Name)
+		return err
+	}
+
+	if err := attempt(r.world.t.Context()); err != nil {
+		require.ErrorContains(r.world.t, err, "is still running")
+		r.world.WaitUntil("the file storage is available for a backup", attempt)
+	}
 	return dir
 }
 
