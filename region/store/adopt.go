@@ -51,7 +51,7 @@ func (s *Store) Adopt(ctx context.Context, isDryRun bool) (Adoption, error) {
 	if err != nil || m == nil {
 		return Adoption{IsOwn: err == nil}, err
 	}
-	if !m.log.canRecord {
+	if !m.log.canRecord && !m.log.mayAdopt {
 		return Adoption{}, feature.OwnPartition.MissingIn(s.cfg.Region)
 	}
 
@@ -64,8 +64,8 @@ func (s *Store) Adopt(ctx context.Context, isDryRun bool) (Adoption, error) {
 		return Adoption{}, err
 	}
 	if want != len(c.shards) {
-		return Adoption{}, fmt.Errorf("the database has %s, with %d shards: want a database without history, "+
-			"or one with %d shards", m.found, want, len(c.shards))
+		return Adoption{}, fmt.Errorf("the database has %s, with %s shards: want a database without history, "+
+			"or one with %d shards", m.found, m.found.describeShards(want), len(c.shards))
 	}
 
 	a := Adoption{Current: m.log.String(), Found: m.found.String()}

@@ -72,6 +72,7 @@ type mismatchError struct {
 	log         logIdentity
 	found       partition
 	mayTakeOver bool
+	isInDoubt   bool // the log could take the partition over, but an idle region may be using it
 	isRunning   bool // another log has been seen writing there, and hasn't gone silent since
 	isSilent    bool
 }
@@ -79,9 +80,13 @@ type mismatchError struct {
 // Error has no times or counts, because status merges the shards that have the same reason.
 func (e *mismatchError) Error() string {
 	remedy := "correct store.url or, to change the database, run parley admin adopt-database"
-	if e.isRunning {
+	switch {
+	case e.isRunning:
 		remedy = "a running region writes there, so correct store.url or stop that region"
-	} else if e.mayTakeOver {
+	case e.isInDoubt:
+		remedy = "an earlier release wrote there, and may still be running, so correct store.url or, if that region " +
+			"is gone, run parley admin adopt-database"
+	case e.mayTakeOver:
 		remedy = "this region takes it over once no other has written there for a while"
 	}
 	return fmt.Sprintf("wrong database: it has %s, but this region has %s: %s", e.found, e.log, remedy)
@@ -192,9 +197,12 @@ func (c *claimChecker) judge(ctx context.Context, queries map[string]string) (v 
 	if right != mayUse {
 		mismatch := c.observe(v.log, v.found)
 		if right == mayTakeOver {
-			if mismatch.mayTakeOver, err = c.requireSameShards(ctx, queries, v.found); err != nil {
+			fits, err := c.requireSameShards(ctx, queries, v.found)
+			if err != nil {
 				return v, err
 			}
+			mismatch.isInDoubt = fits && v.found.mayHideItsWriter()
+			mismatch.mayTakeOver = fits && !mismatch.isInDoubt
 		}
 		if !mismatch.mayTakeOver || !mismatch.isSilent || !isWriter {
 			v.mismatch = mismatch

@@ -23,7 +23,8 @@ import (
 //   - Any other log adopts only an empty partition, and only if it has never had one.
 //   - A log can't record an ID before its upgrade is finalized. Until then, it accepts any partition without an ID.
 //
-// A partition that another log has claimed, or written last, is taken over only once that log has gone silent.
+// A partition that another log has claimed, or written last, is taken over only once that log has gone silent. If
+// the partition wouldn't show an idle writer, silence proves nothing, and an operator decides (Store.Adopt).
 
 // logIdentity is what shard 0 says about a log and its partition.
 type logIdentity struct {

@@ -25,7 +25,9 @@ type partition struct {
 	positions []shardPosition // by shard
 	// reads counts how often writers have read the positions, which they do every second. That is the only sign of an
 	// idle region that runs 1.2.0 or earlier, because it renews no claim. Only PostgreSQL counts them.
-	reads int64
+	reads       int64
+	countsReads bool
+	hasRecords  bool // false if it predates entry version 4
 }
 
 type shardPosition struct {
@@ -54,6 +56,12 @@ func (p partition) isEmpty() bool { return p.ID == "" && len(p.origins()) == 0 }
 func (p partition) isUnchanged(earlier partition) bool {
 	return p.claim == earlier.claim && p.renewals == earlier.renewals && p.reads == earlier.reads &&
 		slices.Equal(p.positions, earlier.positions)
+}
+
+// mayHideItsWriter reports whether an idle region could be using the partition without changing it. The first release
+// doesn't even read its positions while it is idle, and its partitions look like those of all versions without records.
+func (p partition) mayHideItsWriter() bool {
+	return p.ID == "" && !p.isEmpty() && (!p.countsReads || !p.hasRecords)
 }
 
 // String names the partition and its log for operators.
@@ -111,7 +119,12 @@ func (s *Store) readPartition(ctx context.Context, queries map[string]string) (p
 		p.positions, err = pgx.CollectRows(rows, pgx.RowToStructByPos[shardPosition])
 		return err
 	})
+	b.Queue(queries["restore_records"], s.cfg.Region, 0, completeKey, []byte{0xff}, 1).Query(func(rows pgx.Rows) error {
+		p.hasRecords = rows.Next()
+		return rows.Err()
+	})
 	if query, ok := queries["position_reads"]; ok {
+		p.countsReads = true
 		b.Queue(query, s.cfg.Region).QueryRow(func(row pgx.Row) error { return row.Scan(&p.reads) })
 	}
 

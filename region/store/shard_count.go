@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/jackc/pgx/v5"
 
@@ -22,9 +23,24 @@ type ShardsError struct {
 }
 
 func (e *ShardsError) Error() string {
-	return fmt.Sprintf("log.shards: this region's new commit log has %d shards, but the database has %s, with %d: "+
-		"stop all nodes, empty their data_dir, and set log.shards to %d. If that is another region's database, "+
-		"correct store.url instead", e.Has, e.found, e.Want, e.Want)
+	value := strconv.Itoa(e.Want)
+	if !e.found.tellsShards() {
+		value = "the value that the region had, which any other region has too"
+	}
+	return fmt.Sprintf("log.shards: this region's new commit log has %d shards, but the database has %s, with %s: "+
+		"stop all nodes, empty their data_dir, and set log.shards to %s. If that is another region's database, "+
+		"correct store.url instead", e.Has, e.found, e.found.describeShards(e.Want), value)
+}
+
+// tellsShards reports whether the partition shows its log's number of shards, and not only a minimum.
+func (p partition) tellsShards() bool { return p.ID != "" || p.hasRecords }
+
+// describeShards words a result of wantedShards for operators.
+func (p partition) describeShards(shards int) string {
+	if p.tellsShards() {
+		return strconv.Itoa(shards)
+	}
+	return fmt.Sprintf("at least %d", shards)
 }
 
 // wantedShards returns the number of shards that a log needs to restore a partition. If several numbers would do, it
@@ -39,9 +55,13 @@ func (s *Store) wantedShards(ctx context.Context, queries map[string]string, p p
 
 	// A log that copies records gives every shard a position. Before entry version 4, a shard without rows had none.
 	minimum := p.positions[len(p.positions)-1].Shard + 1
+	if p.hasRecords {
+		return minimum, nil
+	}
+
 	sample, err := s.readSample(ctx, queries)
-	if err != nil || sample.hasRecords {
-		return minimum, err
+	if err != nil {
+		return 0, err
 	}
 
 	if has >= minimum && sample.fits(p, has) {
@@ -59,17 +79,12 @@ func (s *Store) wantedShards(ctx context.Context, queries map[string]string, p p
 type historySample struct {
 	conversations []storedConversation
 	users         []string
-	hasRecords    bool
 }
 
 // readSample works on any partition, so it bypasses Store.query.
 func (s *Store) readSample(ctx context.Context, queries map[string]string) (sample historySample, err error) {
 	b := &pgx.Batch{}
 	b.Queue(queries["custom_plans"])
-	b.Queue(queries["restore_records"], s.cfg.Region, 0, completeKey, []byte{0xff}, 1).Query(func(rows pgx.Rows) error {
-		sample.hasRecords = rows.Next()
-		return rows.Err()
-	})
 	b.Queue(queries["restore_conversations"], s.cfg.Region, event.Conv{}, restoreRows).Query(func(rows pgx.Rows) error {
 		sample.conversations, err = pgx.CollectRows(rows, scanConversation)
 		return err

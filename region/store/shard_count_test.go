@@ -22,22 +22,27 @@ func TestIdleShardsOfTheFirstReleasesCountAlthoughTheyHaveNoPosition(t *testing.
 		}
 	}
 	st := openReader(t, url, 0)
+	var p partition
 	wanted := func(has int) (want int) {
 		t.Helper()
-		require.NoError(t, st.runUnchecked(t.Context(), func(ctx context.Context, queries map[string]string) error {
-			p, err := st.readPartition(ctx, queries)
+		err := st.runUnchecked(t.Context(), func(ctx context.Context, queries map[string]string) (err error) {
+			p, err = st.readPartition(ctx, queries)
 			if err == nil {
 				want, err = st.wantedShards(ctx, queries, p, has)
 			}
 			return err
-		}))
+		})
+		require.NoError(t, err)
 		return want
 	}
 
 	require.Equal(t, 4, wanted(4))
 	require.Equal(t, 3, wanted(2))
 	require.Equal(t, 3, wanted(12))
+	require.ErrorContains(t, &ShardsError{Has: 12, Want: 3, found: p},
+		"with at least 3: stop all nodes, empty their data_dir, and set log.shards to the value that the region had")
 
 	rows(t, url, `INSERT INTO records VALUES ('us-east', 0, '\x00', '', 0)`)
 	require.Equal(t, 3, wanted(4), "with records, every shard has a position")
+	require.ErrorContains(t, &ShardsError{Has: 4, Want: 3, found: p}, "set log.shards to 3.")
 }

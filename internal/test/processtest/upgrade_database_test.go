@@ -142,9 +142,6 @@ func TestReleaseRunsOnTheMigratedDatabaseUntilFinalizingBindsIt(t *testing.T) {
 
 func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 	slowtest.Mark(t, "check-upgrade")
-	if formerEntries == "2" {
-		t.Skip("the first release gives no sign while it is idle")
-	}
 	t.Parallel()
 	old := startFormerWithDatabase(t)
 	old.migrate(build(t))
@@ -157,9 +154,17 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 
 	fresh := &storedRegion{serveProcesses: newProcesses(t), database: old.database, room: old.room, texts: old.texts}
 	fresh.restart(build(t))
-	fresh.awaitStatus("a running region writes there")
+	if formerEntries == "2" { // the first release gives no sign while it is idle
+		fresh.awaitStatus("an earlier release wrote there, and may still be running")
+	} else {
+		fresh.awaitStatus("a running region writes there")
+	}
 	require.Empty(t, history(t, old.database, "SELECT id FROM claims"))
 
 	old.nodes[0].end(os.Interrupt)
+	if len(history(t, old.database, "SELECT shard::text FROM records")) == 0 {
+		fresh.awaitStatus("if that region is gone, run parley admin adopt-database")
+		require.Empty(t, parley(t, "admin", "adopt-database", "--yes", "--admin", fresh.admin(0)).Failure())
+	}
 	fresh.awaitHistory()
 }

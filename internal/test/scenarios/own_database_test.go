@@ -210,6 +210,25 @@ func TestRecoveryWithoutABackupAdoptsItsPartitionBeforeItServes(t *testing.T) {
 	})
 }
 
+func TestNewLogWaitsForAnOperatorIfThePartitionMayHideAnIdleWriter(t *testing.T) {
+	withInstallation(t, worldtest.Config{}, func(t *testing.T, x *installation) {
+		x.aa.destroy()
+		firstRelease := x.withoutClaim()
+		x.query(firstRelease, "DELETE FROM records")
+		x.server.Replace(t, x.database, firstRelease)
+
+		x.aa.start()
+		time.Sleep(afterSilence) // virtual time
+		require.Contains(t, x.problemOf(x.aa.nodes.Nodes[0]), "an earlier release wrote there")
+		require.False(t, x.knows("ann"))
+
+		_, err := x.adopt(true)
+		require.NoError(t, err)
+		x.Eventually("the partition is restored", func() bool { return x.knows("ann") })
+		x.requireHistory(trimmedTexts...)
+	})
+}
+
 func TestNewLogWithAnotherNumberOfShardsRefusesToServe(t *testing.T) {
 	for _, dump := range []string{"with a claim", "of an earlier release"} {
 		t.Run(dump, func(t *testing.T) {
