@@ -31,6 +31,10 @@ func (cfg Config) checkRecoverable(number int) (err error) {
 	defer func() { err = errors.Join(err, st.Close()) }()
 
 	r := st.Rollback()
+	if r.GetIsRemoved() {
+		return fmt.Errorf("%s, so it can't be recovered: to add the region again, empty %s",
+			state.DescribeRollback(r), cfg.Dir)
+	}
 	if !r.GetHasEvents() {
 		return nil
 	}

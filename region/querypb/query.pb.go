@@ -149,6 +149,7 @@ type AskRequest struct {
 	//	*AskRequest_Confirmation
 	//	*AskRequest_ReadPositions
 	//	*AskRequest_Roster
+	//	*AskRequest_NodeLists
 	//	*AskRequest_Event
 	//	*AskRequest_Conversation
 	//	*AskRequest_Conversations
@@ -310,6 +311,15 @@ func (x *AskRequest) GetRoster() bool {
 	if x != nil {
 		if x, ok := x.Of.(*AskRequest_Roster); ok {
 			return x.Roster
+		}
+	}
+	return false
+}
+
+func (x *AskRequest) GetNodeLists() bool {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_NodeLists); ok {
+			return x.NodeLists
 		}
 	}
 	return false
@@ -829,6 +839,10 @@ type AskRequest_Roster struct {
 	Roster bool `protobuf:"varint,4300,opt,name=roster,proto3,oneof"`
 }
 
+type AskRequest_NodeLists struct {
+	NodeLists bool `protobuf:"varint,4700,opt,name=node_lists,json=nodeLists,proto3,oneof"`
+}
+
 type AskRequest_Event struct {
 	Event *EventQuery `protobuf:"bytes,6,opt,name=event,proto3,oneof"`
 }
@@ -1050,6 +1064,8 @@ func (*AskRequest_Confirmation) isAskRequest_Of() {}
 func (*AskRequest_ReadPositions) isAskRequest_Of() {}
 
 func (*AskRequest_Roster) isAskRequest_Of() {}
+
+func (*AskRequest_NodeLists) isAskRequest_Of() {}
 
 func (*AskRequest_Event) isAskRequest_Of() {}
 
@@ -4144,7 +4160,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x87\x18\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xa9\x18\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4154,7 +4170,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04link\x18\x05 \x01(\tH\x00R\x04link\x12%\n" +
 	"\fconfirmation\x18\xfd\x11 \x01(\tH\x00R\fconfirmation\x12(\n" +
 	"\x0eread_positions\x18\x90\x1c \x01(\bH\x00R\rreadPositions\x12\x19\n" +
-	"\x06roster\x18\xcc! \x01(\bH\x00R\x06roster\x123\n" +
+	"\x06roster\x18\xcc! \x01(\bH\x00R\x06roster\x12 \n" +
+	"\n" +
+	"node_lists\x18\xdc$ \x01(\bH\x00R\tnodeLists\x123\n" +
 	"\x05event\x18\x06 \x01(\v2\x1b.parley.query.v1.EventQueryH\x00R\x05event\x12$\n" +
 	"\fconversation\x18\a \x01(\fH\x00R\fconversation\x12K\n" +
 	"\rconversations\x18\b \x01(\v2#.parley.query.v1.ConversationsQueryH\x00R\rconversations\x129\n" +
@@ -4741,6 +4759,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Confirmation)(nil),
 		(*AskRequest_ReadPositions)(nil),
 		(*AskRequest_Roster)(nil),
+		(*AskRequest_NodeLists)(nil),
 		(*AskRequest_Event)(nil),
 		(*AskRequest_Conversation)(nil),
 		(*AskRequest_Conversations)(nil),

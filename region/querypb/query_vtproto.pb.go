@@ -1396,6 +1396,27 @@ func (m *AskRequest_MayCreateBots) MarshalToSizedBufferVT(dAtA []byte) (int, err
 	dAtA[i] = 0x8a
 	return len(dAtA) - i, nil
 }
+func (m *AskRequest_NodeLists) MarshalToVT(dAtA []byte) (int, error) {
+	size := m.SizeVT()
+	return m.MarshalToSizedBufferVT(dAtA[:size])
+}
+
+func (m *AskRequest_NodeLists) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
+	i := len(dAtA)
+	i--
+	if m.NodeLists {
+		dAtA[i] = 1
+	} else {
+		dAtA[i] = 0
+	}
+	i--
+	dAtA[i] = 0x2
+	i--
+	dAtA[i] = 0xa5
+	i--
+	dAtA[i] = 0xe0
+	return len(dAtA) - i, nil
+}
 func (m *SearchQuery) MarshalVT() (dAtA []byte, err error) {
 	if m == nil {
 		return nil, nil
@@ -5335,6 +5356,15 @@ func (m *AskRequest_MayCreateBots) SizeVT() (n int) {
 	n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	return n
 }
+func (m *AskRequest_NodeLists) SizeVT() (n int) {
+	if m == nil {
+		return 0
+	}
+	var l int
+	_ = l
+	n += 4
+	return n
+}
 func (m *SearchQuery) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -8749,6 +8779,27 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Of = &AskRequest_MayCreateBots{MayCreateBots: string(dAtA[iNdEx:postIndex])}
 			iNdEx = postIndex
+		case 4700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field NodeLists", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			b := bool(v != 0)
+			m.Of = &AskRequest_NodeLists{NodeLists: b}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -42,6 +42,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.LinkPosition, "bb"),
 		call(shard.Shard.ReadPositions),
 		call(shard.Shard.Roster),
+		call(shard.Shard.NodeLists),
 		call(shard.Shard.Confirmation, "bb"),
 
 		call(shard.Shard.Home, "ann"),

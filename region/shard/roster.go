@@ -34,3 +34,16 @@ var rosterQuery = register(query[noArgs, *logpb.Roster]{
 	encodeReply: func(roster *logpb.Roster) *reply { return &reply{Roster: roster} },
 	decodeReply: field((*reply).GetRoster),
 })
+
+// NodeLists returns the nodes of each region that hasn't been removed. Only the first shard has them.
+func (s Shard) NodeLists(ctx context.Context) ([]*logpb.NodeList, error) {
+	return nodeListsQuery.ask(ctx, s, noArgs{})
+}
+
+var nodeListsQuery = register(query[noArgs, []*logpb.NodeList]{
+	encodeRequest: func(noArgs) *request { return &request{Of: &querypb.AskRequest_NodeLists{NodeLists: true}} },
+	decodeRequest: decodeNoArgs,
+	read:          func(l leader, _ noArgs) ([]*logpb.NodeList, error) { return l.NodeLists() },
+	encodeReply:   func(lists []*logpb.NodeList) *reply { return &reply{Roster: &logpb.Roster{Nodes: lists}} },
+	decodeReply:   field(func(r *reply) []*logpb.NodeList { return r.GetRoster().GetNodes() }),
+})

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69, 0}
 }
 
 type Event struct {
@@ -2411,6 +2411,8 @@ type Command struct {
 	SetPlacement        *Placement             `protobuf:"bytes,1100,opt,name=set_placement,json=setPlacement,proto3" json:"set_placement,omitempty"`                     // from version 4 on, in shard 0: its revision must follow that of the stored table
 	UsePartition        *Partition             `protobuf:"bytes,4500,opt,name=use_partition,json=usePartition,proto3" json:"use_partition,omitempty"`                     // from version 10 on, in shard 0
 	UpdateGrace         *GraceUpdate           `protobuf:"bytes,4600,opt,name=update_grace,json=updateGrace,proto3" json:"update_grace,omitempty"`                        // from version 10 on
+	SetDrain            *Drain                 `protobuf:"bytes,4700,opt,name=set_drain,json=setDrain,proto3" json:"set_drain,omitempty"`                                 // without ts; from version 10 on, in shard 0
+	ListNode            *ListedNode            `protobuf:"bytes,4701,opt,name=list_node,json=listNode,proto3" json:"list_node,omitempty"`                                 // from version 10 on, in shard 0
 	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
 	unknownFields       protoimpl.UnknownFields
@@ -2975,6 +2977,20 @@ func (x *Command) GetUsePartition() *Partition {
 func (x *Command) GetUpdateGrace() *GraceUpdate {
 	if x != nil {
 		return x.UpdateGrace
+	}
+	return nil
+}
+
+func (x *Command) GetSetDrain() *Drain {
+	if x != nil {
+		return x.SetDrain
+	}
+	return nil
+}
+
+func (x *Command) GetListNode() *ListedNode {
+	if x != nil {
+		return x.ListNode
 	}
 	return nil
 }
@@ -3655,10 +3671,11 @@ func (x *Moving) GetPrepared() *UserHome {
 type Failover struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
-	Active        bool                   `protobuf:"varint,2,opt,name=active,proto3" json:"active,omitempty"`   // this region serves its users
-	Held          bool                   `protobuf:"varint,3,opt,name=held,proto3" json:"held,omitempty"`       // an operator has set this, and only an operator changes it
-	Since         int64                  `protobuf:"varint,4,opt,name=since,proto3" json:"since,omitempty"`     // the entry's clock reading of the last change, Unix milliseconds; set by the state
-	Removed       bool                   `protobuf:"varint,5,opt,name=removed,proto3" json:"removed,omitempty"` // in a command: this region is no longer its standby
+	Active        bool                   `protobuf:"varint,2,opt,name=active,proto3" json:"active,omitempty"`                        // this region serves its users
+	Held          bool                   `protobuf:"varint,3,opt,name=held,proto3" json:"held,omitempty"`                            // an operator has set this, and only an operator changes it
+	Since         int64                  `protobuf:"varint,4,opt,name=since,proto3" json:"since,omitempty"`                          // the entry's clock reading of the last change, Unix milliseconds; set by the state
+	Removed       bool                   `protobuf:"varint,5,opt,name=removed,proto3" json:"removed,omitempty"`                      // in a command: this region is no longer its standby
+	ForDrain      bool                   `protobuf:"varint,4700,opt,name=for_drain,json=forDrain,proto3" json:"for_drain,omitempty"` // the region is drained, so it leaves its users to this one while it can; from version 10 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3724,6 +3741,13 @@ func (x *Failover) GetSince() int64 {
 func (x *Failover) GetRemoved() bool {
 	if x != nil {
 		return x.Removed
+	}
+	return false
+}
+
+func (x *Failover) GetForDrain() bool {
+	if x != nil {
+		return x.ForDrain
 	}
 	return false
 }
@@ -3795,6 +3819,9 @@ type RegionRecord struct {
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
 	Generation    uint32                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // how often the name has been used again after a removal
 	IsRemoved     bool                   `protobuf:"varint,3,opt,name=is_removed,json=isRemoved,proto3" json:"is_removed,omitempty"`
+	Drain         *Drain                 `protobuf:"bytes,4700,opt,name=drain,proto3" json:"drain,omitempty"`                       // of this generation; from version 10 on
+	LostLogs      []string               `protobuf:"bytes,4701,rep,name=lost_logs,json=lostLogs,proto3" json:"lost_logs,omitempty"` // the origins of the logs that were removed as lost, sorted; likewise
+	IsLost        bool                   `protobuf:"varint,4702,opt,name=is_lost,json=isLost,proto3" json:"is_lost,omitempty"`      // only in a command: add the logs that this shard has read to lost_logs
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3850,6 +3877,242 @@ func (x *RegionRecord) GetIsRemoved() bool {
 	return false
 }
 
+func (x *RegionRecord) GetDrain() *Drain {
+	if x != nil {
+		return x.Drain
+	}
+	return nil
+}
+
+func (x *RegionRecord) GetLostLogs() []string {
+	if x != nil {
+		return x.LostLogs
+	}
+	return nil
+}
+
+func (x *RegionRecord) GetIsLost() bool {
+	if x != nil {
+		return x.IsLost
+	}
+	return false
+}
+
+// Drain says whether an operator has taken a region out of service: see state/admin_drain.go.
+type Drain struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // only in a command
+	IsDrained     bool                   `protobuf:"varint,2,opt,name=is_drained,json=isDrained,proto3" json:"is_drained,omitempty"`
+	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"` // of the latest change, Unix milliseconds; set by the state
+	By            string                 `protobuf:"bytes,4,opt,name=by,proto3" json:"by,omitempty"`  // the name of the operator's credential
+	Reason        string                 `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
+	Since         int64                  `protobuf:"varint,6,opt,name=since,proto3" json:"since,omitempty"`                    // when the drain began, Unix milliseconds
+	LeaveAt       int64                  `protobuf:"varint,7,opt,name=leave_at,json=leaveAt,proto3" json:"leave_at,omitempty"` // when clients are sent away, Unix milliseconds
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Drain) Reset() {
+	*x = Drain{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Drain) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Drain) ProtoMessage() {}
+
+func (x *Drain) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Drain.ProtoReflect.Descriptor instead.
+func (*Drain) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+}
+
+func (x *Drain) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *Drain) GetIsDrained() bool {
+	if x != nil {
+		return x.IsDrained
+	}
+	return false
+}
+
+func (x *Drain) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *Drain) GetBy() string {
+	if x != nil {
+		return x.By
+	}
+	return ""
+}
+
+func (x *Drain) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+func (x *Drain) GetSince() int64 {
+	if x != nil {
+		return x.Since
+	}
+	return 0
+}
+
+func (x *Drain) GetLeaveAt() int64 {
+	if x != nil {
+		return x.LeaveAt
+	}
+	return 0
+}
+
+// NodeList has the nodes of a region that should be running: see state/admin_nodes.go. It exists from version 10 on.
+type NodeList struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	Generation    uint32                 `protobuf:"varint,2,opt,name=generation,proto3" json:"generation,omitempty"` // as in RegionRecord
+	Ts            int64                  `protobuf:"varint,3,opt,name=ts,proto3" json:"ts,omitempty"`                 // of the latest change, Unix milliseconds
+	Nodes         []*ListedNode          `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`            // sorted by name
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NodeList) Reset() {
+	*x = NodeList{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NodeList) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NodeList) ProtoMessage() {}
+
+func (x *NodeList) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NodeList.ProtoReflect.Descriptor instead.
+func (*NodeList) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+}
+
+func (x *NodeList) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *NodeList) GetGeneration() uint32 {
+	if x != nil {
+		return x.Generation
+	}
+	return 0
+}
+
+func (x *NodeList) GetTs() int64 {
+	if x != nil {
+		return x.Ts
+	}
+	return 0
+}
+
+func (x *NodeList) GetNodes() []*ListedNode {
+	if x != nil {
+		return x.Nodes
+	}
+	return nil
+}
+
+// ListedNode is a node, and the address at which it serves its metrics.
+type ListedNode struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Address       string                 `protobuf:"bytes,2,opt,name=address,proto3" json:"address,omitempty"` // host:port; empty in a command that removes the node
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListedNode) Reset() {
+	*x = ListedNode{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListedNode) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListedNode) ProtoMessage() {}
+
+func (x *ListedNode) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListedNode.ProtoReflect.Descriptor instead.
+func (*ListedNode) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *ListedNode) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ListedNode) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
 // Roster is what the first shard knows about the existence of regions. It is the answer to a query.
 type Roster struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3859,13 +4122,15 @@ type Roster struct {
 	Lost          []*RemovedRegion       `protobuf:"bytes,4,rep,name=lost,proto3" json:"lost,omitempty"`                                       // Meta.removed_regions
 	NewUsersHome  string                 `protobuf:"bytes,5,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"` // as in Meta
 	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                // of the entries that the shard writes
+	Unused        []string               `protobuf:"bytes,4700,rep,name=unused,proto3" json:"unused,omitempty"`                                // the regions whose log was never read here, and that last said they had no users
+	Nodes         []*NodeList            `protobuf:"bytes,4701,rep,name=nodes,proto3" json:"nodes,omitempty"`                                  // instead of the other fields, for the query node_lists
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Roster) Reset() {
 	*x = Roster{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3877,7 +4142,7 @@ func (x *Roster) String() string {
 func (*Roster) ProtoMessage() {}
 
 func (x *Roster) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[33]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3890,7 +4155,7 @@ func (x *Roster) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Roster.ProtoReflect.Descriptor instead.
 func (*Roster) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{33}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *Roster) GetRecords() []*RegionRecord {
@@ -3935,6 +4200,20 @@ func (x *Roster) GetVersion() uint32 {
 	return 0
 }
 
+func (x *Roster) GetUnused() []string {
+	if x != nil {
+		return x.Unused
+	}
+	return nil
+}
+
+func (x *Roster) GetNodes() []*NodeList {
+	if x != nil {
+		return x.Nodes
+	}
+	return nil
+}
+
 // ReaderPosition is the last row of this log that another region has written to its own.
 type ReaderPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -3942,13 +4221,14 @@ type ReaderPosition struct {
 	Row           uint64                 `protobuf:"varint,2,opt,name=row,proto3" json:"row,omitempty"`
 	Reconciles    bool                   `protobuf:"varint,280,opt,name=reconciles,proto3" json:"reconciles,omitempty"`                         // in a command: the region reconciles from this row on
 	ReconciledAt  uint64                 `protobuf:"varint,281,opt,name=reconciled_at,json=reconciledAt,proto3" json:"reconciled_at,omitempty"` // in the state: the row of its latest reconciliation
+	HasUsers      *bool                  `protobuf:"varint,4700,opt,name=has_users,json=hasUsers,proto3,oneof" json:"has_users,omitempty"`      // as the region last said; a command with it changes nothing else; from version 10 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReaderPosition) Reset() {
 	*x = ReaderPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3960,7 +4240,7 @@ func (x *ReaderPosition) String() string {
 func (*ReaderPosition) ProtoMessage() {}
 
 func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[34]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3973,7 +4253,7 @@ func (x *ReaderPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReaderPosition.ProtoReflect.Descriptor instead.
 func (*ReaderPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{34}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *ReaderPosition) GetRegion() string {
@@ -4004,6 +4284,13 @@ func (x *ReaderPosition) GetReconciledAt() uint64 {
 	return 0
 }
 
+func (x *ReaderPosition) GetHasUsers() bool {
+	if x != nil && x.HasUsers != nil {
+		return *x.HasUsers
+	}
+	return false
+}
+
 // ExportPosition is the last row of this log whose events an export target has confirmed.
 type ExportPosition struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -4016,7 +4303,7 @@ type ExportPosition struct {
 
 func (x *ExportPosition) Reset() {
 	*x = ExportPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4028,7 +4315,7 @@ func (x *ExportPosition) String() string {
 func (*ExportPosition) ProtoMessage() {}
 
 func (x *ExportPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[35]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4041,7 +4328,7 @@ func (x *ExportPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ExportPosition.ProtoReflect.Descriptor instead.
 func (*ExportPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{35}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ExportPosition) GetTarget() string {
@@ -4078,7 +4365,7 @@ type EraseEvents struct {
 
 func (x *EraseEvents) Reset() {
 	*x = EraseEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4090,7 +4377,7 @@ func (x *EraseEvents) String() string {
 func (*EraseEvents) ProtoMessage() {}
 
 func (x *EraseEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[36]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4103,7 +4390,7 @@ func (x *EraseEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseEvents.ProtoReflect.Descriptor instead.
 func (*EraseEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{36}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *EraseEvents) GetConv() []byte {
@@ -4148,7 +4435,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4160,7 +4447,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[37]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4173,7 +4460,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{37}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
 }
 
 func (x *Backfill) GetConv() []byte {
@@ -4224,7 +4511,7 @@ type DropReplica struct {
 
 func (x *DropReplica) Reset() {
 	*x = DropReplica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4236,7 +4523,7 @@ func (x *DropReplica) String() string {
 func (*DropReplica) ProtoMessage() {}
 
 func (x *DropReplica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[38]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4249,7 +4536,7 @@ func (x *DropReplica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DropReplica.ProtoReflect.Descriptor instead.
 func (*DropReplica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{38}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
 }
 
 func (x *DropReplica) GetConv() []byte {
@@ -4292,7 +4579,7 @@ type Grace struct {
 
 func (x *Grace) Reset() {
 	*x = Grace{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4304,7 +4591,7 @@ func (x *Grace) String() string {
 func (*Grace) ProtoMessage() {}
 
 func (x *Grace) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[39]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4317,7 +4604,7 @@ func (x *Grace) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Grace.ProtoReflect.Descriptor instead.
 func (*Grace) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{39}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
 }
 
 func (x *Grace) GetSince() int64 {
@@ -4353,7 +4640,7 @@ type GraceUpdate struct {
 
 func (x *GraceUpdate) Reset() {
 	*x = GraceUpdate{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4365,7 +4652,7 @@ func (x *GraceUpdate) String() string {
 func (*GraceUpdate) ProtoMessage() {}
 
 func (x *GraceUpdate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[40]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4378,7 +4665,7 @@ func (x *GraceUpdate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GraceUpdate.ProtoReflect.Descriptor instead.
 func (*GraceUpdate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{40}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
 }
 
 func (x *GraceUpdate) GetConvs() [][]byte {
@@ -4414,7 +4701,7 @@ type TrimContent struct {
 
 func (x *TrimContent) Reset() {
 	*x = TrimContent{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4426,7 +4713,7 @@ func (x *TrimContent) String() string {
 func (*TrimContent) ProtoMessage() {}
 
 func (x *TrimContent) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[41]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4439,7 +4726,7 @@ func (x *TrimContent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TrimContent.ProtoReflect.Descriptor instead.
 func (*TrimContent) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{41}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
 }
 
 func (x *TrimContent) GetUpto() uint64 {
@@ -4481,7 +4768,7 @@ type ConversationChange struct {
 
 func (x *ConversationChange) Reset() {
 	*x = ConversationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4493,7 +4780,7 @@ func (x *ConversationChange) String() string {
 func (*ConversationChange) ProtoMessage() {}
 
 func (x *ConversationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[42]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4506,7 +4793,7 @@ func (x *ConversationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationChange.ProtoReflect.Descriptor instead.
 func (*ConversationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{42}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
 }
 
 func (x *ConversationChange) GetConv() []byte {
@@ -4597,7 +4884,7 @@ type Import struct {
 
 func (x *Import) Reset() {
 	*x = Import{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4609,7 +4896,7 @@ func (x *Import) String() string {
 func (*Import) ProtoMessage() {}
 
 func (x *Import) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[43]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4622,7 +4909,7 @@ func (x *Import) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Import.ProtoReflect.Descriptor instead.
 func (*Import) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{43}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
 }
 
 func (x *Import) GetConv() []byte {
@@ -4703,7 +4990,7 @@ type ImportedMessage struct {
 
 func (x *ImportedMessage) Reset() {
 	*x = ImportedMessage{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4715,7 +5002,7 @@ func (x *ImportedMessage) String() string {
 func (*ImportedMessage) ProtoMessage() {}
 
 func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[44]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4728,7 +5015,7 @@ func (x *ImportedMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportedMessage.ProtoReflect.Descriptor instead.
 func (*ImportedMessage) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{44}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
 }
 
 func (x *ImportedMessage) GetMessage() *Event {
@@ -4785,7 +5072,7 @@ type ImportEnd struct {
 
 func (x *ImportEnd) Reset() {
 	*x = ImportEnd{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4797,7 +5084,7 @@ func (x *ImportEnd) String() string {
 func (*ImportEnd) ProtoMessage() {}
 
 func (x *ImportEnd) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[45]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4810,7 +5097,7 @@ func (x *ImportEnd) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ImportEnd.ProtoReflect.Descriptor instead.
 func (*ImportEnd) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{45}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *ImportEnd) GetTopic() string {
@@ -4849,7 +5136,7 @@ type UserHome struct {
 
 func (x *UserHome) Reset() {
 	*x = UserHome{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4861,7 +5148,7 @@ func (x *UserHome) String() string {
 func (*UserHome) ProtoMessage() {}
 
 func (x *UserHome) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[46]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4874,7 +5161,7 @@ func (x *UserHome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHome.ProtoReflect.Descriptor instead.
 func (*UserHome) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{46}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *UserHome) GetUser() string {
@@ -4943,13 +5230,14 @@ type Envelope struct {
 	Exemption     *HomeExemption         `protobuf:"bytes,3400,opt,name=exemption,proto3" json:"exemption,omitempty"`
 	Duplicate     *Duplicate             `protobuf:"bytes,4000,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	Region        *RegionRecord          `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"`
+	NodeList      *NodeList              `protobuf:"bytes,4700,opt,name=node_list,json=nodeList,proto3" json:"node_list,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Envelope) Reset() {
 	*x = Envelope{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4961,7 +5249,7 @@ func (x *Envelope) String() string {
 func (*Envelope) ProtoMessage() {}
 
 func (x *Envelope) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[47]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4974,7 +5262,7 @@ func (x *Envelope) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Envelope.ProtoReflect.Descriptor instead.
 func (*Envelope) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{47}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Envelope) GetUser() string {
@@ -5096,6 +5384,13 @@ func (x *Envelope) GetRegion() *RegionRecord {
 	return nil
 }
 
+func (x *Envelope) GetNodeList() *NodeList {
+	if x != nil {
+		return x.NodeList
+	}
+	return nil
+}
+
 // Duplicate says that two events have the same sender and idempotency key. It exists from version 8 on.
 type Duplicate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5108,7 +5403,7 @@ type Duplicate struct {
 
 func (x *Duplicate) Reset() {
 	*x = Duplicate{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5120,7 +5415,7 @@ func (x *Duplicate) String() string {
 func (*Duplicate) ProtoMessage() {}
 
 func (x *Duplicate) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[48]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5133,7 +5428,7 @@ func (x *Duplicate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Duplicate.ProtoReflect.Descriptor instead.
 func (*Duplicate) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{48}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Duplicate) GetConv() []byte {
@@ -5181,7 +5476,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5193,7 +5488,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[49]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5206,7 +5501,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{49}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Profile) GetUser() string {
@@ -5318,7 +5613,7 @@ type UserStatus struct {
 
 func (x *UserStatus) Reset() {
 	*x = UserStatus{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5330,7 +5625,7 @@ func (x *UserStatus) String() string {
 func (*UserStatus) ProtoMessage() {}
 
 func (x *UserStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[50]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5343,7 +5638,7 @@ func (x *UserStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserStatus.ProtoReflect.Descriptor instead.
 func (*UserStatus) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{50}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *UserStatus) GetText() string {
@@ -5373,7 +5668,7 @@ type ProfileChange struct {
 
 func (x *ProfileChange) Reset() {
 	*x = ProfileChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5385,7 +5680,7 @@ func (x *ProfileChange) String() string {
 func (*ProfileChange) ProtoMessage() {}
 
 func (x *ProfileChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[51]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5398,7 +5693,7 @@ func (x *ProfileChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfileChange.ProtoReflect.Descriptor instead.
 func (*ProfileChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{51}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ProfileChange) GetProfile() *Profile {
@@ -5456,7 +5751,7 @@ type NotificationSettings struct {
 
 func (x *NotificationSettings) Reset() {
 	*x = NotificationSettings{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5468,7 +5763,7 @@ func (x *NotificationSettings) String() string {
 func (*NotificationSettings) ProtoMessage() {}
 
 func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[52]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5481,7 +5776,7 @@ func (x *NotificationSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationSettings.ProtoReflect.Descriptor instead.
 func (*NotificationSettings) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{52}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *NotificationSettings) GetUser() string {
@@ -5616,7 +5911,7 @@ type Bookmarks struct {
 
 func (x *Bookmarks) Reset() {
 	*x = Bookmarks{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5628,7 +5923,7 @@ func (x *Bookmarks) String() string {
 func (*Bookmarks) ProtoMessage() {}
 
 func (x *Bookmarks) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[53]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5641,7 +5936,7 @@ func (x *Bookmarks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmarks.ProtoReflect.Descriptor instead.
 func (*Bookmarks) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{53}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Bookmarks) GetSaved() []*Bookmark {
@@ -5682,7 +5977,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5694,7 +5989,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[54]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5707,7 +6002,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{54}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Bookmark) GetConv() []byte {
@@ -5736,7 +6031,7 @@ type EmailCode struct {
 
 func (x *EmailCode) Reset() {
 	*x = EmailCode{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5748,7 +6043,7 @@ func (x *EmailCode) String() string {
 func (*EmailCode) ProtoMessage() {}
 
 func (x *EmailCode) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[55]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5761,7 +6056,7 @@ func (x *EmailCode) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EmailCode.ProtoReflect.Descriptor instead.
 func (*EmailCode) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{55}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *EmailCode) GetCode() string {
@@ -5797,7 +6092,7 @@ type MailQuota struct {
 
 func (x *MailQuota) Reset() {
 	*x = MailQuota{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5809,7 +6104,7 @@ func (x *MailQuota) String() string {
 func (*MailQuota) ProtoMessage() {}
 
 func (x *MailQuota) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[56]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5822,7 +6117,7 @@ func (x *MailQuota) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MailQuota.ProtoReflect.Descriptor instead.
 func (*MailQuota) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{56}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *MailQuota) GetSubject() []byte {
@@ -5861,7 +6156,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5873,7 +6168,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[57]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5886,7 +6181,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{57}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -5943,7 +6238,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5955,7 +6250,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[58]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5968,7 +6263,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{58}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *QuietHours) GetFrom() uint32 {
@@ -6017,7 +6312,7 @@ type NotificationChange struct {
 
 func (x *NotificationChange) Reset() {
 	*x = NotificationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6029,7 +6324,7 @@ func (x *NotificationChange) String() string {
 func (*NotificationChange) ProtoMessage() {}
 
 func (x *NotificationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[59]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6042,7 +6337,7 @@ func (x *NotificationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationChange.ProtoReflect.Descriptor instead.
 func (*NotificationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{59}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *NotificationChange) GetUser() string {
@@ -6182,7 +6477,7 @@ type Notice struct {
 
 func (x *Notice) Reset() {
 	*x = Notice{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6194,7 +6489,7 @@ func (x *Notice) String() string {
 func (*Notice) ProtoMessage() {}
 
 func (x *Notice) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[60]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6207,7 +6502,7 @@ func (x *Notice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notice.ProtoReflect.Descriptor instead.
 func (*Notice) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{60}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Notice) GetUser() string {
@@ -6322,7 +6617,7 @@ type Shown struct {
 
 func (x *Shown) Reset() {
 	*x = Shown{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6334,7 +6629,7 @@ func (x *Shown) String() string {
 func (*Shown) ProtoMessage() {}
 
 func (x *Shown) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[61]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6347,7 +6642,7 @@ func (x *Shown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shown.ProtoReflect.Descriptor instead.
 func (*Shown) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{61}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Shown) GetMessage() *Pos {
@@ -6399,7 +6694,7 @@ type Notices struct {
 
 func (x *Notices) Reset() {
 	*x = Notices{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6411,7 +6706,7 @@ func (x *Notices) String() string {
 func (*Notices) ProtoMessage() {}
 
 func (x *Notices) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[62]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6424,7 +6719,7 @@ func (x *Notices) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notices.ProtoReflect.Descriptor instead.
 func (*Notices) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{62}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Notices) GetPut() []*Notice {
@@ -6482,7 +6777,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6494,7 +6789,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[63]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6507,7 +6802,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{63}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -6600,7 +6895,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6612,7 +6907,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[64]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6625,7 +6920,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{64}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -6668,7 +6963,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6680,7 +6975,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[65]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6693,7 +6988,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{65}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -6730,7 +7025,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6742,7 +7037,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6755,7 +7050,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -6805,7 +7100,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6817,7 +7112,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6830,7 +7125,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -6916,7 +7211,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6928,7 +7223,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6941,7 +7236,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -6988,7 +7283,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7000,7 +7295,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7013,7 +7308,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -7083,7 +7378,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7095,7 +7390,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7108,7 +7403,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -7165,7 +7460,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7177,7 +7472,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7190,7 +7485,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Conversation) GetKind() string {
@@ -7428,7 +7723,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7440,7 +7735,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7453,7 +7748,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -7483,7 +7778,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7495,7 +7790,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7508,7 +7803,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -7552,7 +7847,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7564,7 +7859,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7577,7 +7872,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Replica) GetRegion() string {
@@ -7624,7 +7919,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7636,7 +7931,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7649,7 +7944,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -7738,7 +8033,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7750,7 +8045,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7763,7 +8058,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -7986,7 +8281,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7998,7 +8293,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8011,7 +8306,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -8096,7 +8391,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8108,7 +8403,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8121,7 +8416,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Row) GetConv() []byte {
@@ -8264,7 +8559,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8276,7 +8571,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8289,7 +8584,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -8604,7 +8899,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tPartition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\aorigins\x18\x02 \x03(\tR\aorigins\x12\x1a\n" +
-	"\breplaces\x18\x03 \x01(\tR\breplaces\"\xf8#\n" +
+	"\breplaces\x18\x03 \x01(\tR\breplaces\"\xe5$\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -8706,7 +9001,9 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fset_keys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\fsetKeysInUse\x12>\n" +
 	"\rset_placement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\fsetPlacement\x12>\n" +
 	"\ruse_partition\x18\x94# \x01(\v2\x18.parley.log.v1.PartitionR\fusePartition\x12>\n" +
-	"\fupdate_grace\x18\xf8# \x01(\v2\x1a.parley.log.v1.GraceUpdateR\vupdateGrace\x12\x1f\n" +
+	"\fupdate_grace\x18\xf8# \x01(\v2\x1a.parley.log.v1.GraceUpdateR\vupdateGrace\x122\n" +
+	"\tset_drain\x18\xdc$ \x01(\v2\x14.parley.log.v1.DrainR\bsetDrain\x127\n" +
+	"\tlist_node\x18\xdd$ \x01(\v2\x19.parley.log.v1.ListedNodeR\blistNode\x12\x1f\n" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
@@ -8766,40 +9063,69 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04over\x18\x02 \x01(\bR\x04over\x12\x14\n" +
 	"\x05began\x18\x03 \x01(\x03R\x05began\x124\n" +
-	"\bprepared\x18\xd8\x04 \x01(\v2\x17.parley.log.v1.UserHomeR\bprepared\"~\n" +
+	"\bprepared\x18\xd8\x04 \x01(\v2\x17.parley.log.v1.UserHomeR\bprepared\"\x9c\x01\n" +
 	"\bFailover\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
 	"\x06active\x18\x02 \x01(\bR\x06active\x12\x12\n" +
 	"\x04held\x18\x03 \x01(\bR\x04held\x12\x14\n" +
 	"\x05since\x18\x04 \x01(\x03R\x05since\x12\x18\n" +
-	"\aremoved\x18\x05 \x01(\bR\aremoved\"_\n" +
+	"\aremoved\x18\x05 \x01(\bR\aremoved\x12\x1c\n" +
+	"\tfor_drain\x18\xdc$ \x01(\bR\bforDrain\"_\n" +
 	"\rRemovedRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1e\n" +
 	"\n" +
 	"reconciled\x18\x02 \x01(\bR\n" +
 	"reconciled\x12\x16\n" +
-	"\x06forget\x18\x03 \x01(\bR\x06forget\"e\n" +
+	"\x06forget\x18\x03 \x01(\bR\x06forget\"\xca\x01\n" +
 	"\fRegionRecord\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1e\n" +
 	"\n" +
 	"generation\x18\x02 \x01(\rR\n" +
 	"generation\x12\x1d\n" +
 	"\n" +
-	"is_removed\x18\x03 \x01(\bR\tisRemoved\"\xe1\x01\n" +
+	"is_removed\x18\x03 \x01(\bR\tisRemoved\x12+\n" +
+	"\x05drain\x18\xdc$ \x01(\v2\x14.parley.log.v1.DrainR\x05drain\x12\x1c\n" +
+	"\tlost_logs\x18\xdd$ \x03(\tR\blostLogs\x12\x18\n" +
+	"\ais_lost\x18\xde$ \x01(\bR\x06isLost\"\xa7\x01\n" +
+	"\x05Drain\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1d\n" +
+	"\n" +
+	"is_drained\x18\x02 \x01(\bR\tisDrained\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\x0e\n" +
+	"\x02by\x18\x04 \x01(\tR\x02by\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\x12\x14\n" +
+	"\x05since\x18\x06 \x01(\x03R\x05since\x12\x19\n" +
+	"\bleave_at\x18\a \x01(\x03R\aleaveAt\"\x83\x01\n" +
+	"\bNodeList\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x1e\n" +
+	"\n" +
+	"generation\x18\x02 \x01(\rR\n" +
+	"generation\x12\x0e\n" +
+	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12/\n" +
+	"\x05nodes\x18\x04 \x03(\v2\x19.parley.log.v1.ListedNodeR\x05nodes\":\n" +
+	"\n" +
+	"ListedNode\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\"\xaa\x02\n" +
 	"\x06Roster\x125\n" +
 	"\arecords\x18\x01 \x03(\v2\x1b.parley.log.v1.RegionRecordR\arecords\x12\x14\n" +
 	"\x05known\x18\x02 \x03(\tR\x05known\x12\x18\n" +
 	"\areading\x18\x03 \x03(\tR\areading\x120\n" +
 	"\x04lost\x18\x04 \x03(\v2\x1c.parley.log.v1.RemovedRegionR\x04lost\x12$\n" +
 	"\x0enew_users_home\x18\x05 \x01(\tR\fnewUsersHome\x12\x18\n" +
-	"\aversion\x18\x06 \x01(\rR\aversion\"\x81\x01\n" +
+	"\aversion\x18\x06 \x01(\rR\aversion\x12\x17\n" +
+	"\x06unused\x18\xdc$ \x03(\tR\x06unused\x12.\n" +
+	"\x05nodes\x18\xdd$ \x03(\v2\x17.parley.log.v1.NodeListR\x05nodes\"\xb2\x01\n" +
 	"\x0eReaderPosition\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1f\n" +
 	"\n" +
 	"reconciles\x18\x98\x02 \x01(\bR\n" +
 	"reconciles\x12$\n" +
-	"\rreconciled_at\x18\x99\x02 \x01(\x04R\freconciledAt\"[\n" +
+	"\rreconciled_at\x18\x99\x02 \x01(\x04R\freconciledAt\x12!\n" +
+	"\thas_users\x18\xdc$ \x01(\bH\x00R\bhasUsers\x88\x01\x01B\f\n" +
+	"\n" +
+	"_has_users\"[\n" +
 	"\x0eExportPosition\x12\x16\n" +
 	"\x06target\x18\x01 \x01(\tR\x06target\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1f\n" +
@@ -8877,7 +9203,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\bR\bexisting\x12+\n" +
 	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trailJ\x04\bZ\x10[J\x06\b\xfc\x02\x10\xfd\x02J\x06\b\x88\x04\x10\x89\x04J\x06\b\xb0\x04\x10\xb1\x04J\x06\b\xee\x05\x10\xef\x05J\x06\b\xb4\x06\x10\xb5\x06J\x06\b\xe6\x06\x10\xe7\x06J\x06\b\x94\n" +
 	"\x10\x95\n" +
-	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1fJ\x06\b\xcc!\x10\xcd!\"\xf6\x06\n" +
+	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1fJ\x06\b\xcc!\x10\xcd!\"\xad\a\n" +
 	"\bEnvelope\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x129\n" +
@@ -8899,7 +9225,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\anotices\x18\xee\x05 \x01(\v2\x16.parley.log.v1.NoticesR\anotices\x12;\n" +
 	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemption\x127\n" +
 	"\tduplicate\x18\xa0\x1f \x01(\v2\x18.parley.log.v1.DuplicateR\tduplicate\x124\n" +
-	"\x06region\x18\xcc! \x01(\v2\x1b.parley.log.v1.RegionRecordR\x06regionJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
+	"\x06region\x18\xcc! \x01(\v2\x1b.parley.log.v1.RegionRecordR\x06region\x125\n" +
+	"\tnode_list\x18\xdc$ \x01(\v2\x17.parley.log.v1.NodeListR\bnodeListJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
 	"\x10\xf9\n" +
 	"J\x06\b\xd8\x1d\x10\xd9\x1d\"w\n" +
 	"\tDuplicate\x12\x12\n" +
@@ -9259,7 +9586,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 80)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 83)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -9296,325 +9623,334 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Failover)(nil),             // 32: parley.log.v1.Failover
 	(*RemovedRegion)(nil),        // 33: parley.log.v1.RemovedRegion
 	(*RegionRecord)(nil),         // 34: parley.log.v1.RegionRecord
-	(*Roster)(nil),               // 35: parley.log.v1.Roster
-	(*ReaderPosition)(nil),       // 36: parley.log.v1.ReaderPosition
-	(*ExportPosition)(nil),       // 37: parley.log.v1.ExportPosition
-	(*EraseEvents)(nil),          // 38: parley.log.v1.EraseEvents
-	(*Backfill)(nil),             // 39: parley.log.v1.Backfill
-	(*DropReplica)(nil),          // 40: parley.log.v1.DropReplica
-	(*Grace)(nil),                // 41: parley.log.v1.Grace
-	(*GraceUpdate)(nil),          // 42: parley.log.v1.GraceUpdate
-	(*TrimContent)(nil),          // 43: parley.log.v1.TrimContent
-	(*ConversationChange)(nil),   // 44: parley.log.v1.ConversationChange
-	(*Import)(nil),               // 45: parley.log.v1.Import
-	(*ImportedMessage)(nil),      // 46: parley.log.v1.ImportedMessage
-	(*ImportEnd)(nil),            // 47: parley.log.v1.ImportEnd
-	(*UserHome)(nil),             // 48: parley.log.v1.UserHome
-	(*Envelope)(nil),             // 49: parley.log.v1.Envelope
-	(*Duplicate)(nil),            // 50: parley.log.v1.Duplicate
-	(*Profile)(nil),              // 51: parley.log.v1.Profile
-	(*UserStatus)(nil),           // 52: parley.log.v1.UserStatus
-	(*ProfileChange)(nil),        // 53: parley.log.v1.ProfileChange
-	(*NotificationSettings)(nil), // 54: parley.log.v1.NotificationSettings
-	(*Bookmarks)(nil),            // 55: parley.log.v1.Bookmarks
-	(*Bookmark)(nil),             // 56: parley.log.v1.Bookmark
-	(*EmailCode)(nil),            // 57: parley.log.v1.EmailCode
-	(*MailQuota)(nil),            // 58: parley.log.v1.MailQuota
-	(*PushSubscription)(nil),     // 59: parley.log.v1.PushSubscription
-	(*QuietHours)(nil),           // 60: parley.log.v1.QuietHours
-	(*NotificationChange)(nil),   // 61: parley.log.v1.NotificationChange
-	(*Notice)(nil),               // 62: parley.log.v1.Notice
-	(*Shown)(nil),                // 63: parley.log.v1.Shown
-	(*Notices)(nil),              // 64: parley.log.v1.Notices
-	(*Invitation)(nil),           // 65: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 66: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 67: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 68: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 69: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 70: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 71: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 72: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 73: parley.log.v1.Conversation
-	(*Thread)(nil),               // 74: parley.log.v1.Thread
-	(*EventRef)(nil),             // 75: parley.log.v1.EventRef
-	(*Replica)(nil),              // 76: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 77: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 78: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 79: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 80: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 81: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 82: parley.log.v1.Pos
-	(*Place)(nil),                // 83: parley.log.v1.Place
-	(*Ban)(nil),                  // 84: parley.log.v1.Ban
-	(*Decision)(nil),             // 85: parley.log.v1.Decision
-	(*Horizon)(nil),              // 86: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 87: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 88: parley.log.v1.Zone
-	(*Imported)(nil),             // 89: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 90: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 91: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 92: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 93: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 94: parley.log.v1.Report
-	(*AddRecords)(nil),           // 95: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 96: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 97: parley.log.v1.Retention
-	(*Measurements)(nil),         // 98: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 99: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 100: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 101: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 102: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 103: parley.log.v1.Binding
-	(*Reservation)(nil),          // 104: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 105: parley.log.v1.LoginChange
-	(*Login)(nil),                // 106: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 107: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 108: parley.log.v1.Newcomers
-	(*Account)(nil),              // 109: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 110: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 111: parley.log.v1.Placement
-	(*Warrant)(nil),              // 112: parley.log.v1.Warrant
-	(*Trail)(nil),                // 113: parley.log.v1.Trail
-	(*Generation)(nil),           // 114: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 115: parley.log.v1.DeliveryTrace
+	(*Drain)(nil),                // 35: parley.log.v1.Drain
+	(*NodeList)(nil),             // 36: parley.log.v1.NodeList
+	(*ListedNode)(nil),           // 37: parley.log.v1.ListedNode
+	(*Roster)(nil),               // 38: parley.log.v1.Roster
+	(*ReaderPosition)(nil),       // 39: parley.log.v1.ReaderPosition
+	(*ExportPosition)(nil),       // 40: parley.log.v1.ExportPosition
+	(*EraseEvents)(nil),          // 41: parley.log.v1.EraseEvents
+	(*Backfill)(nil),             // 42: parley.log.v1.Backfill
+	(*DropReplica)(nil),          // 43: parley.log.v1.DropReplica
+	(*Grace)(nil),                // 44: parley.log.v1.Grace
+	(*GraceUpdate)(nil),          // 45: parley.log.v1.GraceUpdate
+	(*TrimContent)(nil),          // 46: parley.log.v1.TrimContent
+	(*ConversationChange)(nil),   // 47: parley.log.v1.ConversationChange
+	(*Import)(nil),               // 48: parley.log.v1.Import
+	(*ImportedMessage)(nil),      // 49: parley.log.v1.ImportedMessage
+	(*ImportEnd)(nil),            // 50: parley.log.v1.ImportEnd
+	(*UserHome)(nil),             // 51: parley.log.v1.UserHome
+	(*Envelope)(nil),             // 52: parley.log.v1.Envelope
+	(*Duplicate)(nil),            // 53: parley.log.v1.Duplicate
+	(*Profile)(nil),              // 54: parley.log.v1.Profile
+	(*UserStatus)(nil),           // 55: parley.log.v1.UserStatus
+	(*ProfileChange)(nil),        // 56: parley.log.v1.ProfileChange
+	(*NotificationSettings)(nil), // 57: parley.log.v1.NotificationSettings
+	(*Bookmarks)(nil),            // 58: parley.log.v1.Bookmarks
+	(*Bookmark)(nil),             // 59: parley.log.v1.Bookmark
+	(*EmailCode)(nil),            // 60: parley.log.v1.EmailCode
+	(*MailQuota)(nil),            // 61: parley.log.v1.MailQuota
+	(*PushSubscription)(nil),     // 62: parley.log.v1.PushSubscription
+	(*QuietHours)(nil),           // 63: parley.log.v1.QuietHours
+	(*NotificationChange)(nil),   // 64: parley.log.v1.NotificationChange
+	(*Notice)(nil),               // 65: parley.log.v1.Notice
+	(*Shown)(nil),                // 66: parley.log.v1.Shown
+	(*Notices)(nil),              // 67: parley.log.v1.Notices
+	(*Invitation)(nil),           // 68: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 69: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 70: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 71: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 72: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 73: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 74: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 75: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 76: parley.log.v1.Conversation
+	(*Thread)(nil),               // 77: parley.log.v1.Thread
+	(*EventRef)(nil),             // 78: parley.log.v1.EventRef
+	(*Replica)(nil),              // 79: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 80: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 81: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 82: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 83: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 84: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 85: parley.log.v1.Pos
+	(*Place)(nil),                // 86: parley.log.v1.Place
+	(*Ban)(nil),                  // 87: parley.log.v1.Ban
+	(*Decision)(nil),             // 88: parley.log.v1.Decision
+	(*Horizon)(nil),              // 89: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 90: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 91: parley.log.v1.Zone
+	(*Imported)(nil),             // 92: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 93: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 94: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 95: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 96: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 97: parley.log.v1.Report
+	(*AddRecords)(nil),           // 98: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 99: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 100: parley.log.v1.Retention
+	(*Measurements)(nil),         // 101: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 102: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 103: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 104: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 105: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 106: parley.log.v1.Binding
+	(*Reservation)(nil),          // 107: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 108: parley.log.v1.LoginChange
+	(*Login)(nil),                // 109: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 110: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 111: parley.log.v1.Newcomers
+	(*Account)(nil),              // 112: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 113: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 114: parley.log.v1.Placement
+	(*Warrant)(nil),              // 115: parley.log.v1.Warrant
+	(*Trail)(nil),                // 116: parley.log.v1.Trail
+	(*Generation)(nil),           // 117: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 118: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	82,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	85,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	82,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	85,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
 	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
 	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	83,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	86,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	82,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	85,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	84,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	85,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	86,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	87,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	88,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	89,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	87,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	88,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	89,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	82,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	83,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	82,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	90,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	91,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	92,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	85,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	86,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	85,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	82,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
-	82,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	82,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	82,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	82,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	82,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	82,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	85,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	85,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	85,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	85,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	85,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	85,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	85,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	82,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	82,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	82,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	90,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	85,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	85,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	85,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	93,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	23,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	69,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	72,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	33,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	91,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	92,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	94,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	95,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	22,  // 44: parley.log.v1.Bootstrap.partition:type_name -> parley.log.v1.Partition
 	2,   // 45: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
-	44,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
-	44,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
-	45,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	93,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
-	44,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
-	44,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
-	48,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
+	47,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
+	47,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
+	48,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
+	96,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	47,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
+	47,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
+	51,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
 	13,  // 53: parley.log.v1.Command.read_mark:type_name -> parley.log.v1.ReadMark
-	43,  // 54: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
-	48,  // 55: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
-	39,  // 56: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
-	40,  // 57: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
-	38,  // 58: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	94,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	95,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	96,  // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	94,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
-	44,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	97,  // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	98,  // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	99,  // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	100, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	101, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	102, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	46,  // 54: parley.log.v1.Command.trim_content:type_name -> parley.log.v1.TrimContent
+	51,  // 55: parley.log.v1.Command.move_user:type_name -> parley.log.v1.UserHome
+	42,  // 56: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
+	43,  // 57: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
+	41,  // 58: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
+	97,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	98,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	99,  // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	97,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	47,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
+	100, // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	101, // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	102, // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	103, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	104, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	105, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	24,  // 70: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	103, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	103, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	104, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	104, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	105, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	106, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	106, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	106, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	107, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	107, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	108, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	109, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	13,  // 77: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	15,  // 78: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
-	44,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
-	44,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	107, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	67,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	108, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	47,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
+	47,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
+	47,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
+	110, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	70,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	111, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	29,  // 85: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
-	36,  // 86: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
+	39,  // 86: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	30,  // 87: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	31,  // 88: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	32,  // 89: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	109, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	112, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	26,  // 91: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	26,  // 92: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
-	37,  // 93: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
-	51,  // 94: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
-	53,  // 95: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	68,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
-	61,  // 97: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
-	64,  // 98: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
-	48,  // 99: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
+	40,  // 93: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
+	54,  // 94: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
+	56,  // 95: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
+	71,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	64,  // 97: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
+	67,  // 98: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
+	51,  // 99: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	33,  // 100: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
 	34,  // 101: parley.log.v1.Command.record_region:type_name -> parley.log.v1.RegionRecord
-	66,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
-	58,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	67,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	91,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	110, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	111, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	69,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	61,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
+	70,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	94,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	113, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	114, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	22,  // 108: parley.log.v1.Command.use_partition:type_name -> parley.log.v1.Partition
-	42,  // 109: parley.log.v1.Command.update_grace:type_name -> parley.log.v1.GraceUpdate
-	25,  // 110: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	82,  // 111: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	112, // 112: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	48,  // 113: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	48,  // 114: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	34,  // 115: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
-	33,  // 116: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
-	82,  // 117: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 118: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	82,  // 119: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 120: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	82,  // 121: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 122: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	82,  // 123: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	88,  // 124: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 125: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 126: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	46,  // 127: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	47,  // 128: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 129: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 130: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	113, // 131: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	24,  // 132: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	51,  // 133: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	103, // 134: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	106, // 135: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	54,  // 136: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	26,  // 137: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	99,  // 138: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	97,  // 139: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	94,  // 140: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	96,  // 141: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	109, // 142: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	64,  // 143: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	102, // 144: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	50,  // 145: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	34,  // 146: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
-	82,  // 147: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	82,  // 148: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	90,  // 149: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	52,  // 150: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	51,  // 151: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	52,  // 152: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	59,  // 153: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	60,  // 154: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	57,  // 155: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	90,  // 156: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	114, // 157: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	55,  // 158: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	56,  // 159: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	56,  // 160: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	90,  // 161: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	82,  // 162: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	59,  // 163: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	60,  // 164: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	57,  // 165: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	82,  // 166: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	82,  // 167: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	82,  // 168: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	82,  // 169: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	63,  // 170: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
-	82,  // 171: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
-	82,  // 172: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
-	62,  // 173: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	62,  // 174: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	62,  // 175: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	62,  // 176: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	112, // 177: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	65,  // 178: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 179: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	65,  // 180: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 181: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 182: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	71,  // 183: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	70,  // 184: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 185: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	82,  // 186: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 187: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 188: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	72,  // 189: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 190: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	115, // 191: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	49,  // 192: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	82,  // 193: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	82,  // 194: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	82,  // 195: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	76,  // 196: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	75,  // 197: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 198: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	82,  // 199: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	82,  // 200: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 201: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	87,  // 202: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	88,  // 203: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	89,  // 204: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	86,  // 205: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	41,  // 206: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	82,  // 207: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
-	82,  // 208: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 209: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 210: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	82,  // 211: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	82,  // 212: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 213: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	91,  // 214: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	92,  // 215: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 216: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	79,  // 217: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	93,  // 218: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	79,  // 219: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	81,  // 220: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 221: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 222: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	115, // 223: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	49,  // 224: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 225: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	82,  // 226: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 227: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 228: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	87,  // 229: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	88,  // 230: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	231, // [231:231] is the sub-list for method output_type
-	231, // [231:231] is the sub-list for method input_type
-	231, // [231:231] is the sub-list for extension type_name
-	231, // [231:231] is the sub-list for extension extendee
-	0,   // [0:231] is the sub-list for field type_name
+	45,  // 109: parley.log.v1.Command.update_grace:type_name -> parley.log.v1.GraceUpdate
+	35,  // 110: parley.log.v1.Command.set_drain:type_name -> parley.log.v1.Drain
+	37,  // 111: parley.log.v1.Command.list_node:type_name -> parley.log.v1.ListedNode
+	25,  // 112: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	85,  // 113: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	115, // 114: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	51,  // 115: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	51,  // 116: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	35,  // 117: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
+	37,  // 118: parley.log.v1.NodeList.nodes:type_name -> parley.log.v1.ListedNode
+	34,  // 119: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
+	33,  // 120: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
+	36,  // 121: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
+	85,  // 122: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 123: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	85,  // 124: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 125: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	85,  // 126: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 127: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	85,  // 128: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	91,  // 129: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 130: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 131: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	49,  // 132: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	50,  // 133: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 134: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 135: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	116, // 136: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	24,  // 137: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	54,  // 138: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	106, // 139: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	109, // 140: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	57,  // 141: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	26,  // 142: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	102, // 143: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	100, // 144: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	97,  // 145: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	99,  // 146: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	112, // 147: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	67,  // 148: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	105, // 149: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	53,  // 150: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	34,  // 151: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
+	36,  // 152: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
+	85,  // 153: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	85,  // 154: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	93,  // 155: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	55,  // 156: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	54,  // 157: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	55,  // 158: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	62,  // 159: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	63,  // 160: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 161: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	93,  // 162: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	117, // 163: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	58,  // 164: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	59,  // 165: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	59,  // 166: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	93,  // 167: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	85,  // 168: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	62,  // 169: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	63,  // 170: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 171: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	85,  // 172: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	85,  // 173: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	85,  // 174: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	85,  // 175: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	66,  // 176: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
+	85,  // 177: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
+	85,  // 178: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
+	65,  // 179: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	65,  // 180: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	65,  // 181: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	65,  // 182: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	115, // 183: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	68,  // 184: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 185: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	68,  // 186: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 187: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 188: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	74,  // 189: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	73,  // 190: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 191: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	85,  // 192: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 193: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 194: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	75,  // 195: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 196: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	118, // 197: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 198: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	85,  // 199: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	85,  // 200: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	85,  // 201: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	79,  // 202: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	78,  // 203: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 204: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	85,  // 205: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	85,  // 206: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 207: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	90,  // 208: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	91,  // 209: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	92,  // 210: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	89,  // 211: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	44,  // 212: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	85,  // 213: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	85,  // 214: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 215: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 216: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	85,  // 217: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	85,  // 218: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 219: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	94,  // 220: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	95,  // 221: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 222: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	82,  // 223: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	96,  // 224: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	82,  // 225: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	84,  // 226: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 227: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 228: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	118, // 229: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 230: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 231: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	85,  // 232: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 233: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 234: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	90,  // 235: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	91,  // 236: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	237, // [237:237] is the sub-list for method output_type
+	237, // [237:237] is the sub-list for method input_type
+	237, // [237:237] is the sub-list for extension type_name
+	237, // [237:237] is the sub-list for extension extendee
+	0,   // [0:237] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -9641,15 +9977,16 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_sign_up_proto_init()
 	file_region_commitlog_logpb_zone_proto_init()
 	file_region_commitlog_logpb_log_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[51].OneofWrappers = []any{}
-	file_region_commitlog_logpb_log_proto_msgTypes[59].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[37].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[54].OneofWrappers = []any{}
+	file_region_commitlog_logpb_log_proto_msgTypes[62].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   80,
+			NumMessages:   83,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

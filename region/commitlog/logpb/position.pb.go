@@ -221,6 +221,7 @@ type Rollback struct {
 	Since         int64                  `protobuf:"varint,2,opt,name=since,proto3" json:"since,omitempty"`                                        // when the copy got its first leader, Unix milliseconds; 0 if that is unknown
 	HasEvents     bool                   `protobuf:"varint,3,opt,name=has_events,json=hasEvents,proto3" json:"has_events,omitempty"`               // the log may have issued event IDs that the reader has for other events
 	IsSecondCopy  bool                   `protobuf:"varint,3700,opt,name=is_second_copy,json=isSecondCopy,proto3" json:"is_second_copy,omitempty"` // this log is the original, and the reader has rows of the copy; from version 7 on
+	IsRemoved     bool                   `protobuf:"varint,4700,opt,name=is_removed,json=isRemoved,proto3" json:"is_removed,omitempty"`            // instead of the other fields: the log was removed as lost; from version 10 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -283,6 +284,13 @@ func (x *Rollback) GetIsSecondCopy() bool {
 	return false
 }
 
+func (x *Rollback) GetIsRemoved() bool {
+	if x != nil {
+		return x.IsRemoved
+	}
+	return false
+}
+
 var File_region_commitlog_logpb_position_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_position_proto_rawDesc = "" +
@@ -300,13 +308,15 @@ const file_region_commitlog_logpb_position_proto_rawDesc = "" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03row\x18\x03 \x01(\x04R\x03row\x12\x16\n" +
 	"\x06tenure\x18\x04 \x01(\x06R\x06tenure\x12\x19\n" +
-	"\atenures\x18\xf4\x1c \x01(\fR\atenures\"~\n" +
+	"\atenures\x18\xf4\x1c \x01(\fR\atenures\"\x9e\x01\n" +
 	"\bRollback\x12\x16\n" +
 	"\x06reader\x18\x01 \x01(\tR\x06reader\x12\x14\n" +
 	"\x05since\x18\x02 \x01(\x03R\x05since\x12\x1d\n" +
 	"\n" +
 	"has_events\x18\x03 \x01(\bR\thasEvents\x12%\n" +
-	"\x0eis_second_copy\x18\xf4\x1c \x01(\bR\fisSecondCopyB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
+	"\x0eis_second_copy\x18\xf4\x1c \x01(\bR\fisSecondCopy\x12\x1e\n" +
+	"\n" +
+	"is_removed\x18\xdc$ \x01(\bR\tisRemovedB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_position_proto_rawDescOnce sync.Once

@@ -213,6 +213,20 @@ func (m *Rollback) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsRemoved {
+		i--
+		if m.IsRemoved {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xa5
+		i--
+		dAtA[i] = 0xe0
+	}
 	if m.IsSecondCopy {
 		i--
 		if m.IsSecondCopy {
@@ -334,6 +348,9 @@ func (m *Rollback) SizeVT() (n int) {
 		n += 2
 	}
 	if m.IsSecondCopy {
+		n += 4
+	}
+	if m.IsRemoved {
 		n += 4
 	}
 	n += len(m.unknownFields)
@@ -861,6 +878,26 @@ func (m *Rollback) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.IsSecondCopy = bool(v != 0)
+		case 4700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsRemoved", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsRemoved = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

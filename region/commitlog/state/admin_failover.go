@@ -15,10 +15,11 @@ func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 		return Result{}, t.delete(failoverKey(x.GetRegion()))
 	}
 	return Result{}, t.put(failoverKey(x.GetRegion()), &logpb.Failover{
-		Region: x.GetRegion(),
-		Active: x.GetActive(),
-		Held:   x.GetHeld(),
-		Since:  t.now,
+		Region:   x.GetRegion(),
+		Active:   x.GetActive(),
+		Held:     x.GetHeld(),
+		Since:    t.now,
+		ForDrain: x.GetForDrain() && t.version >= VersionDrains,
 	})
 }
 

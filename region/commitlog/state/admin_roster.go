@@ -4,6 +4,8 @@ import (
 	"errors"
 	"slices"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -13,17 +15,27 @@ import (
 //
 // A removal ends one generation of a name. A region that finds its own name removed starts the next generation, unless
 // it is being emptied: either it is a new region, or its operator has decided to keep it.
+//
+// A name doesn't tell a new region from a lost one that has returned, so a record also lists the logs that were removed
+// as lost. A log that finds itself there stops, as after a rollback: nobody would read what it accepts.
 
-// maxRegionRecords bounds the names that operators can record as removed.
-const maxRegionRecords = 1000
+const (
+	// maxRegionRecords bounds the names that operators can record as removed.
+	maxRegionRecords = 1000
+	// maxLostLogs is how many of the latest lost logs a record keeps.
+	maxLostLogs = 32
+)
 
 func regionKey(x *logpb.RegionRecord) []byte { return append([]byte{tableRegion}, x.GetRegion()...) }
 
 func checkRegionRecord(x *logpb.RegionRecord) error { return event.CheckRegion(x.GetRegion()) }
 
-// recordRegion lists this region, or records the removal of another.
+// recordRegion lists this region, records the removal of another, or adds what another knows of this one's lost logs.
 func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 	isOwn := x.GetRegion() == t.s.region
+	if isOwn && len(x.GetLostLogs()) > 0 && t.version >= VersionLostLogs {
+		return Result{}, t.mergeRegion(&logpb.RegionRecord{Region: x.GetRegion(), LostLogs: x.GetLostLogs()})
+	}
 	if checkRegionRecord(x) != nil || x.GetIsRemoved() == isOwn {
 		return refuse(BadRequest, "region: %.70q: want this region, or the removal of another", x.GetRegion()), nil
 	}
@@ -37,15 +49,22 @@ func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 		return refuse(BadRequest, "region: %s is unknown, and %d names are recorded", x.GetRegion(), len(records)), nil
 	}
 
-	x = &logpb.RegionRecord{Region: x.GetRegion(), Generation: old.GetGeneration(), IsRemoved: x.GetIsRemoved()}
+	next := &logpb.RegionRecord{Region: x.GetRegion(), Generation: old.GetGeneration(), IsRemoved: x.GetIsRemoved()}
 	if isOwn && old.GetIsRemoved() && t.s.meta.GetNewUsersHome() == "" {
-		x.Generation++
+		next.Generation++
 	}
-	return Result{}, t.mergeRegion(x)
+	if x.GetIsLost() && !isOwn && t.version >= VersionLostLogs {
+		p, err := t.linkPosition(x.GetRegion())
+		if err != nil {
+			return Result{}, err
+		}
+		next.LostLogs = []string{p.GetOrigin(), p.GetFormer().GetOrigin()}
+	}
+	return Result{}, t.mergeRegion(next)
 }
 
-// mergeRegion stores a record if it is of a later generation, or ends the stored one. It writes a row for the
-// destinations, or for all regions if there are none.
+// mergeRegion merges a record into the stored one. If that changes, it writes a row for the destinations, or for all
+// regions if there are none.
 func (t *txn) mergeRegion(x *logpb.RegionRecord, destinations ...string) error {
 	old := &logpb.RegionRecord{}
 	isKnown, err := t.get(regionKey(x), old)
@@ -54,10 +73,47 @@ func (t *txn) mergeRegion(x *logpb.RegionRecord, destinations ...string) error {
 	}
 
 	endsGeneration := x.GetGeneration() == old.GetGeneration() && x.GetIsRemoved() && !old.GetIsRemoved()
-	if isKnown && x.GetGeneration() <= old.GetGeneration() && !endsGeneration {
+	isChange := x.GetGeneration() > old.GetGeneration() || endsGeneration
+	if t.version >= VersionLostLogs {
+		x = combineRegionRecords(x, old)
+		isChange = !proto.Equal(x, old)
+		t.stopIfLost(x)
+	}
+	if isKnown && !isChange {
 		return nil
 	}
 	return errors.Join(t.put(regionKey(x), x), t.addRow(&RecordChanged{x}, destinations...))
+}
+
+// combineRegionRecords returns the later generation of two records, with the lost logs of both. b may be empty.
+func combineRegionRecords(a, b *logpb.RegionRecord) *logpb.RegionRecord {
+	x := &logpb.RegionRecord{Region: a.GetRegion(), Generation: max(a.GetGeneration(), b.GetGeneration())}
+	for _, r := range []*logpb.RegionRecord{a, b} {
+		x.LostLogs = append(x.LostLogs, r.GetLostLogs()...)
+		if r.GetGeneration() == x.GetGeneration() {
+			x.IsRemoved = x.GetIsRemoved() || r.GetIsRemoved()
+			x.Drain = laterDrain(x.GetDrain(), r.GetDrain())
+		}
+	}
+
+	slices.Sort(x.LostLogs) // by their age
+	x.LostLogs = slices.DeleteFunc(slices.Compact(x.LostLogs), func(origin string) bool { return origin == "" })
+	x.LostLogs = x.LostLogs[max(0, len(x.LostLogs)-maxLostLogs):]
+	return x
+}
+
+// stopIfLost makes the shard refuse everything, if a record says that its log was removed as lost.
+func (t *txn) stopIfLost(x *logpb.RegionRecord) {
+	if IsAmongLogs(t.s.meta.GetBootstrap(), x.GetLostLogs()) {
+		t.s.meta.Rollback = &logpb.Rollback{IsRemoved: true}
+	}
+}
+
+// IsAmongLogs reports whether origins name the log with a bootstrap, or the first log from which it was recovered.
+func IsAmongLogs(b *logpb.Bootstrap, origins []string) bool {
+	return slices.ContainsFunc(origins, func(origin string) bool {
+		return SameLog(origin, b.GetOrigin()) || SameLog(origin, b.GetFirstOrigin())
+	})
 }
 
 // FindRegion returns the record of a region, or nil.
@@ -105,10 +161,36 @@ func (r Reader) Roster() (*logpb.Roster, error) {
 	}
 	slices.Sort(known)
 
+	unused, err := r.unusedRegions()
+	if err != nil {
+		return nil, err
+	}
+
 	return &logpb.Roster{
 		Records:      records,
 		Known:        slices.Compact(known),
 		Lost:         meta.GetRemovedRegions(),
 		NewUsersHome: meta.GetNewUsersHome(),
+		Unused:       unused,
 	}, nil
+}
+
+// unusedRegions returns the regions whose log this shard has never read, and that last said that they had no users.
+func (r Reader) unusedRegions() (names []string, err error) {
+	err = r.scan([]byte{tableReader}, []byte{tableReader + 1}, func(_, value []byte) (bool, error) {
+		p := &logpb.ReaderPosition{}
+		if err := p.UnmarshalVT(value); err != nil {
+			return false, err
+		}
+		if p.HasUsers == nil || p.GetHasUsers() {
+			return true, nil
+		}
+
+		read, err := r.linkPosition(p.GetRegion())
+		if read.GetOrigin() == "" {
+			names = append(names, p.GetRegion())
+		}
+		return true, err
+	})
+	return names, err
 }

@@ -75,6 +75,8 @@ var commands = []command{
 	field(versionJoins, (*logpb.Command).GetJoins, (*txn).joinTogether),
 	field(VersionRemoval, (*logpb.Command).GetRemoveRegion, (*txn).removeRegion),
 	field(VersionRoster, (*logpb.Command).GetRecordRegion, (*txn).recordRegion),
+	field(VersionDrains, (*logpb.Command).GetSetDrain, (*txn).setDrain),
+	field(VersionNodeLists, (*logpb.Command).GetListNode, (*txn).listNode),
 	field(VersionRemoval, (*logpb.Command).GetMoveInvitation, (*txn).moveInvitation),
 	field(VersionBindings, (*logpb.Command).GetClaimAccount, (*txn).claimAccount),
 	field(VersionBindings, (*logpb.Command).GetSetBinding, (*txn).setBinding),

@@ -184,6 +184,16 @@ func init() {
 		zone:    neverPinned,
 		content: keptInRow,
 		restore: restoreRule{step: restorePolicies},
+	}, {
+		since:   VersionNodeLists,
+		carrier: carriedIn("_nodes", func(e *logpb.Envelope) **logpb.NodeList { return &e.NodeList }),
+		key:     keyedBy(tableNodeList, nodeListKey),
+		merge:   mergedBy(checkNodeList, (*txn).mergeNodeList),
+		regions: allRegions,
+		nodes:   noNodes,
+		zone:    neverPinned,
+		content: keptInRow,
+		restore: notRestored("running nodes list themselves again, and the other regions have the rest"),
 	}}
 }
 

@@ -62,6 +62,11 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			report(sharedRoom, nil),
 			&logpb.HomeExemption{User: "settled", IsExempt: b == 2, Ts: a},
 			&logpb.RegionRecord{Region: "dd", Generation: uint32(a), IsRemoved: b == 2},
+			&logpb.RegionRecord{
+				Region: "ee", Generation: uint32(a / 3), LostLogs: []string{"ee." + name},
+				Drain: &logpb.Drain{IsDrained: b != 2, Ts: a, Since: b % 2, Reason: name},
+			},
+			&logpb.NodeList{Region: "dd", Ts: a, Nodes: []*logpb.ListedNode{{Name: "dd-1", Address: name}}},
 		},
 		"aa bb": {
 			&logpb.SignedSet{Conv: sharedRoom[:], Records: signed},

@@ -210,6 +210,10 @@ func refuseForRollback(r *logpb.Rollback) Result {
 
 // DescribeRollback says what has happened to a shard, for operators.
 func DescribeRollback(r *logpb.Rollback) string {
+	if r.GetIsRemoved() {
+		return "this commit log was removed from its deployment as lost, and its users have other homes"
+	}
+
 	started := ""
 	if r.GetSince() != 0 {
 		started = ", which started at " + time.UnixMilli(r.GetSince()).UTC().Format(time.DateTime) + " UTC"

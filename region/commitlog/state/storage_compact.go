@@ -147,6 +147,11 @@ func (t *txn) setReaderPosition(x *logpb.ReaderPosition) (Result, error) {
 	}
 
 	p.Region = x.GetRegion()
+	if x.HasUsers != nil && t.version >= VersionUnusedRegions {
+		p.HasUsers = new(x.GetHasUsers())
+		return Result{}, t.put(readerKey(x.GetRegion()), p)
+	}
+
 	p.Row = x.GetRow()
 	if x.GetReconciles() {
 		p.ReconciledAt = t.s.meta.GetRows()

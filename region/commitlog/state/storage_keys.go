@@ -245,6 +245,7 @@ var (
 	tableKeysInUse = withoutUserData('0') // -> KeysInUse
 	tableFailover  = withoutUserData('F') // region -> Failover: the regions for which this region is the standby
 	tableRegion    = withoutUserData('Y') // region -> RegionRecord
+	tableNodeList  = withoutUserData('{') // region -> NodeList
 
 	tableHeartbeat = withoutUserData('H') // -> Heartbeat
 	tableIncident  = withoutUserData('I') // start, kind, text and reporter -> Incident

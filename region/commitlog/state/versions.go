@@ -330,4 +330,13 @@ const (
 	versionEarlyReactions = 10
 	// versionExpiredPins is the first version in which a message that has expired before it arrives has no pin.
 	versionExpiredPins = 10
+	// VersionDrains is the first version in which a region can be drained: see admin_drain.go.
+	VersionDrains = 10
+	// VersionLostLogs is the first version in which a log stops when it learns that it was removed as lost: see
+	// admin_roster.go.
+	VersionLostLogs = 10
+	// VersionUnusedRegions is the first version that records whether a region that only reads this log has users.
+	VersionUnusedRegions = 10
+	// VersionNodeLists is the first version that lists the nodes of each region: see admin_nodes.go.
+	VersionNodeLists = 10
 )

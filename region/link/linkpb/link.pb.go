@@ -885,9 +885,11 @@ func (x *ReconcileBatch) GetPositions() []*logpb.Pos {
 
 type GreetRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	LastRows      bool                   `protobuf:"varint,1,opt,name=last_rows,json=lastRows,proto3" json:"last_rows,omitempty"` // return last_rows
-	Version       bool                   `protobuf:"varint,90,opt,name=version,proto3" json:"version,omitempty"`                  // likewise
-	Region        string                 `protobuf:"bytes,280,opt,name=region,proto3" json:"region,omitempty"`                    // the region that asks; with last_rows, also how far its log was read
+	LastRows      bool                   `protobuf:"varint,1,opt,name=last_rows,json=lastRows,proto3" json:"last_rows,omitempty"`          // return last_rows
+	Version       bool                   `protobuf:"varint,90,opt,name=version,proto3" json:"version,omitempty"`                           // likewise
+	Region        string                 `protobuf:"bytes,280,opt,name=region,proto3" json:"region,omitempty"`                             // the region that asks; with last_rows, also how far its log was read
+	HasUsers      *bool                  `protobuf:"varint,4700,opt,name=has_users,json=hasUsers,proto3,oneof" json:"has_users,omitempty"` // whether it is any user's home; only for a region that doesn't link it
+	IsRemoved     bool                   `protobuf:"varint,4701,opt,name=is_removed,json=isRemoved,proto3" json:"is_removed,omitempty"`    // it knows that its log was removed as lost
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -943,6 +945,20 @@ func (x *GreetRequest) GetRegion() string {
 	return ""
 }
 
+func (x *GreetRequest) GetHasUsers() bool {
+	if x != nil && x.HasUsers != nil {
+		return *x.HasUsers
+	}
+	return false
+}
+
+func (x *GreetRequest) GetIsRemoved() bool {
+	if x != nil {
+		return x.IsRemoved
+	}
+	return false
+}
+
 type GreetReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
@@ -961,6 +977,8 @@ type GreetReply struct {
 	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                                   // of any shard; with version
 	Loss          *PacketLoss            `protobuf:"bytes,4000,opt,name=loss,proto3" json:"loss,omitempty"`                                           // from this node to the region that asks; with last_rows
 	HasSendHook   *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"` // of this node; with last_rows; absent from earlier versions
+	IsImpaired    bool                   `protobuf:"varint,4700,opt,name=is_impaired,json=isImpaired,proto3" json:"is_impaired,omitempty"`            // this node can't serve all of its users: it is cut off, or a shard is lost
+	LostLogs      []string               `protobuf:"bytes,4701,rep,name=lost_logs,json=lostLogs,proto3" json:"lost_logs,omitempty"`                   // as in the RegionRecord of the region that asks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1105,6 +1123,20 @@ func (x *GreetReply) GetHasSendHook() bool {
 		return *x.HasSendHook
 	}
 	return false
+}
+
+func (x *GreetReply) GetIsImpaired() bool {
+	if x != nil {
+		return x.IsImpaired
+	}
+	return false
+}
+
+func (x *GreetReply) GetLostLogs() []string {
+	if x != nil {
+		return x.LostLogs
+	}
+	return nil
 }
 
 // PacketLoss is what a node has recently lost of the packets that it sent on a direct link.
@@ -2384,11 +2416,16 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x124\n" +
 	"\x05items\x18\x03 \x03(\v2\x1e.parley.log.v1.ReplicationItemR\x05items\x12\x17\n" +
 	"\x06tenure\x18\xe4\x19 \x01(\x06R\x06tenure\x121\n" +
-	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"^\n" +
+	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\xaf\x01\n" +
 	"\fGreetRequest\x12\x1b\n" +
 	"\tlast_rows\x18\x01 \x01(\bR\blastRows\x12\x18\n" +
 	"\aversion\x18Z \x01(\bR\aversion\x12\x17\n" +
-	"\x06region\x18\x98\x02 \x01(\tR\x06region\"\xdc\x04\n" +
+	"\x06region\x18\x98\x02 \x01(\tR\x06region\x12!\n" +
+	"\thas_users\x18\xdc$ \x01(\bH\x00R\bhasUsers\x88\x01\x01\x12\x1e\n" +
+	"\n" +
+	"is_removed\x18\xdd$ \x01(\bR\tisRemovedB\f\n" +
+	"\n" +
+	"_has_users\"\x9c\x05\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -2406,7 +2443,10 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x124\n" +
 	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x12/\n" +
 	"\x04loss\x18\xa0\x1f \x01(\v2\x1a.parley.link.v1.PacketLossR\x04loss\x12(\n" +
-	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01B\x10\n" +
+	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01\x12 \n" +
+	"\vis_impaired\x18\xdc$ \x01(\bR\n" +
+	"isImpaired\x12\x1c\n" +
+	"\tlost_logs\x18\xdd$ \x03(\tR\blostLogsB\x10\n" +
 	"\x0e_has_send_hook\"C\n" +
 	"\n" +
 	"PacketLoss\x12\x18\n" +
@@ -2710,6 +2750,7 @@ func file_region_link_linkpb_link_proto_init() {
 		return
 	}
 	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[12].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[13].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[18].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[19].OneofWrappers = []any{}

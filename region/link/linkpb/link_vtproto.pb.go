@@ -866,6 +866,34 @@ func (m *GreetRequest) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.IsRemoved {
+		i--
+		if m.IsRemoved {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xa5
+		i--
+		dAtA[i] = 0xe8
+	}
+	if m.HasUsers != nil {
+		i--
+		if *m.HasUsers {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xa5
+		i--
+		dAtA[i] = 0xe0
+	}
 	if len(m.Region) > 0 {
 		i -= len(m.Region)
 		copy(dAtA[i:], m.Region)
@@ -929,6 +957,33 @@ func (m *GreetReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 	if m.unknownFields != nil {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
+	}
+	if len(m.LostLogs) > 0 {
+		for iNdEx := len(m.LostLogs) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.LostLogs[iNdEx])
+			copy(dAtA[i:], m.LostLogs[iNdEx])
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.LostLogs[iNdEx])))
+			i--
+			dAtA[i] = 0x2
+			i--
+			dAtA[i] = 0xa5
+			i--
+			dAtA[i] = 0xea
+		}
+	}
+	if m.IsImpaired {
+		i--
+		if m.IsImpaired {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xa5
+		i--
+		dAtA[i] = 0xe0
 	}
 	if len(m.Unreachable) > 0 {
 		for iNdEx := len(m.Unreachable) - 1; iNdEx >= 0; iNdEx-- {
@@ -2746,6 +2801,12 @@ func (m *GreetRequest) SizeVT() (n int) {
 	if l > 0 {
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
+	if m.HasUsers != nil {
+		n += 4
+	}
+	if m.IsRemoved {
+		n += 4
+	}
 	n += len(m.unknownFields)
 	return n
 }
@@ -2827,6 +2888,15 @@ func (m *GreetReply) SizeVT() (n int) {
 	}
 	if len(m.Unreachable) > 0 {
 		for _, s := range m.Unreachable {
+			l = len(s)
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
+	if m.IsImpaired {
+		n += 4
+	}
+	if len(m.LostLogs) > 0 {
+		for _, s := range m.LostLogs {
 			l = len(s)
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
@@ -5428,6 +5498,47 @@ func (m *GreetRequest) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Region = string(dAtA[iNdEx:postIndex])
 			iNdEx = postIndex
+		case 4700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field HasUsers", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			b := bool(v != 0)
+			m.HasUsers = &b
+		case 4701:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsRemoved", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsRemoved = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])
@@ -6058,6 +6169,58 @@ func (m *GreetReply) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Unreachable = append(m.Unreachable, string(dAtA[iNdEx:postIndex]))
+			iNdEx = postIndex
+		case 4700:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field IsImpaired", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.IsImpaired = bool(v != 0)
+		case 4701:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field LostLogs", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.LostLogs = append(m.LostLogs, string(dAtA[iNdEx:postIndex]))
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

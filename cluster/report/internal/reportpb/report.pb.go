@@ -93,7 +93,13 @@ type Node struct {
 	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
 	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
 	RecentCrashes       uint32                 `protobuf:"varint,4202,opt,name=recent_crashes,json=recentCrashes,proto3" json:"recent_crashes,omitempty"`
-	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"` // see config.Config.Shared; absent from earlier versions
+	Clients             uint32                 `protobuf:"varint,4700,opt,name=clients,proto3" json:"clients,omitempty"`                                       // connected to this node, or relayed to it
+	Arrivals            uint64                 `protobuf:"varint,4701,opt,name=arrivals,proto3" json:"arrivals,omitempty"`                                     // of such clients, since the node started
+	RemovedCallers      []string               `protobuf:"bytes,4702,rep,name=removed_callers,json=removedCallers,proto3" json:"removed_callers,omitempty"`    // the removed regions that have recently greeted this node
+	FailingProbes       []*NamedText           `protobuf:"bytes,4703,rep,name=failing_probes,json=failingProbes,proto3" json:"failing_probes,omitempty"`       // by region: the error; only from the node that probes
+	PendingSettings     []string               `protobuf:"bytes,4704,rep,name=pending_settings,json=pendingSettings,proto3" json:"pending_settings,omitempty"` // that were reloaded, but need a restart
+	UncoveredNames      []string               `protobuf:"bytes,4705,rep,name=uncovered_names,json=uncoveredNames,proto3" json:"uncovered_names,omitempty"`    // that clients use, but the certificate in edge.tls lacks
+	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"`                                      // see config.Config.Shared; absent from earlier versions
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -329,6 +335,48 @@ func (x *Node) GetRecentCrashes() uint32 {
 		return x.RecentCrashes
 	}
 	return 0
+}
+
+func (x *Node) GetClients() uint32 {
+	if x != nil {
+		return x.Clients
+	}
+	return 0
+}
+
+func (x *Node) GetArrivals() uint64 {
+	if x != nil {
+		return x.Arrivals
+	}
+	return 0
+}
+
+func (x *Node) GetRemovedCallers() []string {
+	if x != nil {
+		return x.RemovedCallers
+	}
+	return nil
+}
+
+func (x *Node) GetFailingProbes() []*NamedText {
+	if x != nil {
+		return x.FailingProbes
+	}
+	return nil
+}
+
+func (x *Node) GetPendingSettings() []string {
+	if x != nil {
+		return x.PendingSettings
+	}
+	return nil
+}
+
+func (x *Node) GetUncoveredNames() []string {
+	if x != nil {
+		return x.UncoveredNames
+	}
+	return nil
 }
 
 func (x *Node) GetSettings() []*NamedText {
@@ -1771,7 +1819,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\x8b\v\n" +
+	"\vTellRequest\"\x88\r\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1805,7 +1853,13 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\vmemory_live\x18\xe8  \x01(\x04R\n" +
 	"memoryLive\x12\"\n" +
 	"\fmemory_limit\x18\xe9  \x01(\x04R\vmemoryLimit\x12&\n" +
-	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x128\n" +
+	"\x0erecent_crashes\x18\xea  \x01(\rR\rrecentCrashes\x12\x19\n" +
+	"\aclients\x18\xdc$ \x01(\rR\aclients\x12\x1b\n" +
+	"\barrivals\x18\xdd$ \x01(\x04R\barrivals\x12(\n" +
+	"\x0fremoved_callers\x18\xde$ \x03(\tR\x0eremovedCallers\x12C\n" +
+	"\x0efailing_probes\x18\xdf$ \x03(\v2\x1b.parley.report.v1.NamedTextR\rfailingProbes\x12*\n" +
+	"\x10pending_settings\x18\xe0$ \x03(\tR\x0fpendingSettings\x12(\n" +
+	"\x0funcovered_names\x18\xe1$ \x03(\tR\x0euncoveredNames\x128\n" +
 	"\bsettings\x18\xfe! \x03(\v2\x1b.parley.report.v1.NamedTextR\bsettingsB\x10\n" +
 	"\x0e_has_send_hook\"3\n" +
 	"\tNamedText\x12\x12\n" +
@@ -1978,25 +2032,26 @@ var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
 	2,  // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.NamedText
 	3,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
 	3,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
-	2,  // 12: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
-	5,  // 13: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	6,  // 14: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	22, // 15: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	11, // 16: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	13, // 17: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	19, // 18: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	20, // 19: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	18, // 20: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	17, // 21: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
-	21, // 22: parley.report.v1.Shard.outside_zone:type_name -> parley.report.v1.OutsideCopy
-	20, // 23: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 24: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 25: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	25, // [25:26] is the sub-list for method output_type
-	24, // [24:25] is the sub-list for method input_type
-	24, // [24:24] is the sub-list for extension type_name
-	24, // [24:24] is the sub-list for extension extendee
-	0,  // [0:24] is the sub-list for field type_name
+	2,  // 12: parley.report.v1.Node.failing_probes:type_name -> parley.report.v1.NamedText
+	2,  // 13: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
+	5,  // 14: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	6,  // 15: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	22, // 16: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	11, // 17: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	13, // 18: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	19, // 19: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	20, // 20: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	18, // 21: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	17, // 22: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
+	21, // 23: parley.report.v1.Shard.outside_zone:type_name -> parley.report.v1.OutsideCopy
+	20, // 24: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 25: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 26: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	26, // [26:27] is the sub-list for method output_type
+	25, // [25:26] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
