@@ -84,6 +84,15 @@ type Node struct {
 	Memory          *Memory       `json:"memory,omitempty"`
 	RecentCrashes   int           `json:"recent_crashes,omitempty"` // within CrashWindow
 
+	// Clients counts the clients that are connected to the node or relayed to it, and Arrivals all since its start.
+	Clients  int    `json:"clients,omitempty"`
+	Arrivals uint64 `json:"arrivals,omitempty"`
+
+	PendingSettings []string          `json:"pending_settings,omitempty"` // reloaded, but they need a restart
+	UncoveredNames  []string          `json:"uncovered_names,omitempty"`  // used by clients, but not in its certificate
+	FailingProbes   map[string]string `json:"failing_probes,omitempty"`   // the error, by region
+	RemovedCallers  []string          `json:"removed_callers,omitempty"`  // removed regions that still contact it
+
 	// Settings is what Sources.Settings returns. A status lists only the differences.
 	Settings map[string]string `json:"-"`
 }
@@ -193,6 +202,12 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.NodeLoss = decodeLoss(answer.GetNodeLoss())
 	n.LinkLoss = decodeLoss(answer.GetLinkLoss())
 	n.RecentCrashes = int(answer.GetRecentCrashes())
+	n.Clients = int(answer.GetClients())
+	n.Arrivals = answer.GetArrivals()
+	n.PendingSettings = answer.GetPendingSettings()
+	n.UncoveredNames = answer.GetUncoveredNames()
+	n.FailingProbes = decodeTexts(answer.GetFailingProbes())
+	n.RemovedCallers = answer.GetRemovedCallers()
 
 	if limit := answer.GetMemoryLimit(); limit > 0 {
 		n.Memory = &Memory{Live: answer.GetMemoryLive(), Limit: limit}

@@ -102,6 +102,16 @@ type Sources struct {
 	SendHook func() (hasHook bool, problem string)
 	// Settings returns the settings that nodes must agree on. It may be nil.
 	Settings func() map[string]string
+	// PendingSettings returns the settings that a reload has changed, but that need a restart. It may be nil.
+	PendingSettings func() []string
+	// UncoveredNames returns the host names that clients use, but the certificate in edge.tls lacks. It may be nil.
+	UncoveredNames func() []string
+	// FailingProbes returns why the node's probes fail, by region. It may be nil.
+	FailingProbes func() map[string]error
+	// RemovedCallers returns the regions that were removed, but have recently greeted the node. It may be nil.
+	RemovedCallers func() []string
+	// Clients returns how many clients depend on the node, and how many have since it started. It may be nil.
+	Clients func() (present int, arrivals uint64)
 	// Memory returns the node's use of memory. It may be nil.
 	Memory func() Memory
 	// RecentCrashes returns how often the node has crashed within CrashWindow. It may be nil.
@@ -195,6 +205,17 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	if sources.StuckLinks != nil {
 		n.StuckLinks = encodeTexts(describeErrors(sources.StuckLinks()))
 	}
+	if sources.FailingProbes != nil {
+		n.FailingProbes = encodeTexts(describeErrors(sources.FailingProbes()))
+	}
+	if sources.Clients != nil {
+		present, arrivals := sources.Clients()
+		n.Clients = uint32(present)
+		n.Arrivals = arrivals
+	}
+	n.PendingSettings = namesOf(sources.PendingSettings)
+	n.UncoveredNames = namesOf(sources.UncoveredNames)
+	n.RemovedCallers = namesOf(sources.RemovedCallers)
 	if sources.Misrouted != nil {
 		n.Misrouted = encodeMisrouted(sources.Misrouted())
 	}
@@ -635,4 +656,12 @@ func describeProblem(source func() error) string {
 		return escape.Line(strings.ToValidUTF8(err.Error(), "?"))
 	}
 	return ""
+}
+
+// namesOf returns the result of a source, which may be nil.
+func namesOf(source func() []string) []string {
+	if source == nil {
+		return nil
+	}
+	return source()
 }
