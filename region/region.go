@@ -126,6 +126,16 @@ func (r *Region) Shards() []shard.Shard { return r.shards }
 // SetShardLost sets whether this node's requests to a shard fail at once, with shard.ErrLost.
 func (r *Region) SetShardLost(number int, isLost bool) { r.breakers[number].SetLost(isLost) }
 
+// HasLostShard reports whether SetShardLost has marked any shard as lost.
+func (r *Region) HasLostShard() bool {
+	for i := range r.breakers {
+		if r.breakers[i].IsLost() {
+			return true
+		}
+	}
+	return false
+}
+
 // ShardOf returns the shard of a conversation.
 func (r *Region) ShardOf(conv event.Conv) shard.Shard { return r.shards.Of(conv) }
 

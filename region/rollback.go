@@ -2,22 +2,21 @@ package region
 
 import (
 	"context"
-	"fmt"
 
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // A shard that has noticed a rollback can't learn of revocations, and its state is out of date: see
 // state/replica_rollback.go. One such shard takes the whole region out of service, for all but operators. Each node
-// learns that from the shards' leaders, and remembers it until it stops, which a recovery requires.
+// learns that from the shards' leaders, and remembers it until it stops, which a recovery requires. A log that
+// was removed as lost stops in the same way.
 
 // CheckLeader returns an error unless the leader of a shard responds, and waits for it even if the shard is lost. It
 // notices a rollback, so every node must call it for each shard before it serves, and regularly from then on.
 func (r *Region) CheckLeader(ctx context.Context, number int) error {
 	b, err := shard.Shard{Client: r.breakers[number].Client}.Bootstrap(ctx)
 	if rollback := b.GetRollback(); rollback != nil {
-		r.setRolledBack(fmt.Errorf("%w: %s", shard.ErrRolledBack, state.DescribeRollback(rollback)))
+		r.setRolledBack(shard.RollbackError(rollback))
 	}
 	return err
 }

@@ -55,8 +55,8 @@ func (fs *Failovers) recordFailover(ctx context.Context, f *logpb.Failover) erro
 }
 
 // Decide decides when this region serves the users of the regions whose standby it is. It begins when such a region
-// has not answered for the time maxSilence, and ends when that region is back and has caught up. Decide works while
-// this node leads the first shard, until ctx is done.
+// has not answered for the time maxSilence or is drained, and ends when that region is back in service and has caught
+// up. Decide works while this node leads the first shard, until ctx is done.
 func (fs *Failovers) Decide(
 	ctx context.Context, maxSilence time.Duration, leadership shard.LeadershipFunc, log *slog.Logger,
 ) {
@@ -109,20 +109,24 @@ func (fs *Failovers) decideFor(ctx context.Context, name string, maxSilence time
 			return
 		}
 
-		active := w.shouldServe(ctx, f.GetActive(), maxSilence)
+		isDrained := fs.peers.IsDrainDue(name) && fs.peers.IsInService(fs.name)
+		active := w.shouldServe(ctx, f.GetActive(), isDrained, maxSilence)
+		forDrain := active && (isDrained || f.GetForDrain()) // until the users return
 		if !active {
 			wait = min(wait, w.nextCheck(maxSilence))
 		}
-		if f.GetHeld() || active == f.GetActive() {
+		if f.GetHeld() || (active == f.GetActive() && forDrain == f.GetForDrain()) {
 			continue
 		}
 		if latest, _ := fs.decisionFor(ctx, name); latest == nil || latest.GetHeld() {
 			continue // the decision has changed during the check
 		}
 
-		switch err := fs.recordFailover(ctx, &logpb.Failover{Region: name, Active: active}); {
+		switch err := fs.recordFailover(ctx, &logpb.Failover{Region: name, Active: active, ForDrain: forDrain}); {
 		case err != nil:
 			log.Warn("cannot record a failover: retrying", "region", name, "err", err)
+		case forDrain:
+			log.Info("a region is drained: serving its users as their standby", "region", name)
 		case active:
 			log.Warn("a region is unreachable: serving its users as their standby", "region", name, "after", maxSilence)
 		default:
@@ -181,9 +185,8 @@ type watchedRegion struct {
 	answeredAt time.Time // when the region last answered, or a check last waited behind its data
 	askedAt    time.Time // when the latest check began
 	isSilent   bool      // it has not answered that check
-	// remoteRows and localRows are the last rows of both regions' logs when the lost region first answered again, by
-	// shard. Each region must have read the other region's rows before the users return. Nil while the region does not
-	// answer.
+	// remoteRows and localRows are the last rows of both regions' logs when a handover became due, by shard. Each region
+	// must have read the other region's rows before the users change sides. Nil while no handover is due.
 	remoteRows, localRows []uint64
 }
 
@@ -197,8 +200,9 @@ func newWatchedRegion(l *local, name string) *watchedRegion {
 	return w
 }
 
-// shouldServe reports whether this region should serve the users of w. isServing says whether it serves them now.
-func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSilence time.Duration) bool {
+// shouldServe reports whether this region should serve the users of w. isServing says whether it serves them now,
+// and isDrained whether it should even if the region answers.
+func (w *watchedRegion) shouldServe(ctx context.Context, isServing, isDrained bool, maxSilence time.Duration) bool {
 	if !isServing && w.isSilent && w.isLost(maxSilence) {
 		w.isSilent = false // the next call asks the region again, in case this result is not recorded
 		return true
@@ -222,7 +226,13 @@ func (w *watchedRegion) shouldServe(ctx context.Context, isServing bool, maxSile
 	}
 
 	w.answeredAt = time.Now()
-	return isServing && !w.hasCaughtUp(ctx, at)
+	if isServing != isDrained && !w.hasCaughtUp(ctx, at) {
+		return isServing
+	}
+	if isServing == isDrained {
+		w.remoteRows, w.localRows = nil, nil
+	}
+	return isDrained
 }
 
 // hasLinkPausedAt reports whether a check has failed because the data ahead of it stopped arriving at heardAt. If the
@@ -246,8 +256,7 @@ func (w *watchedRegion) nextCheck(maxSilence time.Duration) time.Duration {
 	return max(time.Until(w.askedAt.Add(pendingInterval)), 0) // checks may fail at once while a detour is being tried
 }
 
-// hasCaughtUp reports whether each region has read the rows that the other region had when the lost region first
-// answered again.
+// hasCaughtUp reports whether each region has read the rows that the other region had when the handover became due.
 func (w *watchedRegion) hasCaughtUp(ctx context.Context, at peers.Positions) bool {
 	shards := w.local.shards
 	if len(at.LastRows) != len(shards) || len(at.ReadRows) != len(shards) {

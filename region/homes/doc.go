@@ -16,6 +16,7 @@
 //   - During the rest period after a move, a home follows its user at most once: back to where an automatic move took
 //     them from. It leaves a zone only for such a former home, and no move takes a pinned room along.
 //   - Only the standby of a region decides that the region is lost, and when it is back.
+//   - A drained region serves its users again within seconds if its standby can't.
 //
 // # Choosing a home
 //

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 // A standby serves the users of a lost region. It alone decides when: the leader of its first shard records in the log
@@ -19,6 +20,9 @@ import (
 //
 // The lost region may only be cut off, and continue to serve clients that reach it. Both regions then write events
 // under their own origins. These are exchanged when the link is back, as between any two regions.
+//
+// A standby also serves the users of a drained region. That region leaves its users to the standby, but only while the
+// standby can serve them.
 
 const (
 	// failoverInterval is how often a standby checks the regions whose users it may have to serve, and how often a node
@@ -39,7 +43,7 @@ type Failovers struct {
 	standby   *Standby
 	decisions atomic.Pointer[[]*logpb.Failover] // of this region; nil until Watch has read them
 	noticed   noticedLost
-	calmSince atomic.Pointer[time.Time] // nil while a region is lost or silent
+	calmSince atomic.Pointer[time.Time] // nil while a region is lost, drained or silent
 }
 
 // Watch keeps this node informed of the regions that are lost, until ctx is done. Every node must run it.
@@ -58,7 +62,8 @@ func (fs *Failovers) Watch(ctx context.Context) {
 
 		lost := fs.Lost()
 		fs.noticed.set(lost)
-		fs.noteCalm(err == nil && len(lost) == 0 && !slices.ContainsFunc(fs.peers.Names(), fs.isSilent))
+		areAllInService := len(lost) == 0 && len(fs.peers.Drained()) == 0
+		fs.noteCalm(err == nil && areAllInService && !slices.ContainsFunc(fs.peers.Names(), fs.isSilent))
 
 		interval := failoverInterval
 		if fs.isPending(lost) {
@@ -84,7 +89,7 @@ func (fs *Failovers) noteCalm(isCalm bool) {
 	}
 }
 
-// CalmFor returns how long this node has seen all regions answer and serve their own users.
+// CalmFor returns how long this node has seen all regions answer and serve their own users, without a drain.
 func (fs *Failovers) CalmFor() time.Duration {
 	if since := fs.calmSince.Load(); since != nil {
 		return time.Since(*since)
@@ -138,8 +143,8 @@ func (fs *Failovers) Decisions() []*logpb.Failover {
 }
 
 // Lost returns the regions whose users are served by a standby. The key is the lost region, the value its standby. This
-// region itself is included only if an operator has decided the failover: otherwise it serves the clients that reach
-// it.
+// region itself is included only if an operator has decided the failover or drained it: otherwise it serves the clients
+// that reach it.
 func (fs *Failovers) Lost() map[string]string {
 	lost := make(map[string]string)
 	for _, f := range fs.Decisions() {
@@ -149,14 +154,33 @@ func (fs *Failovers) Lost() map[string]string {
 	}
 
 	for _, name := range fs.peers.Names() {
-		for _, f := range fs.peers.Info(name).Failovers {
-			if f.GetActive() && (f.GetRegion() != fs.name || f.GetHeld()) {
+		standby := fs.peers.Info(name)
+		for _, f := range standby.Failovers {
+			if fs.follows(standby, f) {
 				lost[f.GetRegion()] = name
 			}
 		}
 	}
 
 	return lost
+}
+
+// follows reports whether this region sends users to another standby because of its decision.
+func (fs *Failovers) follows(standby peers.Info, f *logpb.Failover) bool {
+	if f.GetForDrain() {
+		return f.GetActive() && !standby.IsImpaired()
+	}
+	return f.GetActive() && (f.GetRegion() != fs.name || f.GetHeld())
+}
+
+// StandbyDecision returns the latest known decision of this region's standby about this region, or nil.
+func (fs *Failovers) StandbyDecision() *logpb.Failover {
+	for _, f := range fs.peers.Info(fs.standby.Name()).Failovers {
+		if f.GetRegion() == fs.name {
+			return f
+		}
+	}
+	return nil
 }
 
 // ServingRegion returns the region that serves a user: their home region or, while that is lost, its standby.

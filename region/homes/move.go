@@ -95,6 +95,9 @@ func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Tra
 	}
 
 	if m.HasVanished(u.GetHome()) {
+		if err := m.peers.CheckInService(m.name); err != nil {
+			return err
+		}
 		u = &logpb.UserHome{User: u.GetUser(), Home: m.name, Moves: u.GetMoves() + 1}
 		if err := m.TakeOver(ctx, u); err != nil {
 			return err
@@ -159,6 +162,9 @@ func (m *Moves) moveFrom(
 	}
 
 	if u.GetHome() == m.name {
+		if err := m.peers.CheckInService(newHome); err != nil {
+			return err
+		}
 		if err := m.CheckMove(ctx, user, newHome); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -31,8 +32,39 @@ func (h *Homes) SetNewUsersHome(ctx context.Context, home string) (isSet bool, e
 	return true, nil
 }
 
-// NewUsersHome returns the home of users who are registered with this region: this region's name, or another's.
-func (h *Homes) NewUsersHome(ctx context.Context) (string, error) {
+// Successor returns the region that SetNewUsersHome has set, or else this one.
+func (h *Homes) Successor(ctx context.Context) (string, error) {
 	b, err := h.shards[0].Bootstrap(ctx)
 	return cmp.Or(b.GetNewUsersHome(), h.name), err
+}
+
+// NewUsersHome returns the home of the new users who arrive in this region, unless their token names one. That is the
+// Successor or, during a drain, the standby or the nearest region that can take them.
+func (h *Homes) NewUsersHome(ctx context.Context) (string, error) {
+	home, err := h.Successor(ctx)
+	if err != nil || home != h.name || h.peers.Drain(h.name) == nil {
+		return home, err
+	}
+
+	switch others := h.peers.Substitutes(); {
+	case slices.Contains(others, h.standby.Name()):
+		return h.standby.Name(), nil
+	case len(others) > 0:
+		return others[0], nil
+	}
+	return h.name, nil
+}
+
+// HasUsers reports whether this region is the home of any user.
+func (h *Homes) HasUsers(ctx context.Context) (hasUsers bool, _ error) {
+	for number := range h.shards {
+		err := h.eachUserOf(ctx, h.name, number, func(*logpb.UserHome) { hasUsers = true })
+		if err != nil {
+			return false, err
+		}
+		if hasUsers {
+			break
+		}
+	}
+	return hasUsers, nil
 }

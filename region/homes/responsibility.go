@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -58,11 +57,7 @@ func (fs *Failovers) responsibilityForOwnUsers() Responsibility {
 	}
 
 	standby := fs.peers.Info(fs.standby.Name())
-	var decision *logpb.Failover // the standby's latest decision that this region knows of
-	isOwn := func(f *logpb.Failover) bool { return f.GetRegion() == fs.name }
-	if i := slices.IndexFunc(standby.Failovers, isOwn); i >= 0 {
-		decision = standby.Failovers[i]
-	}
+	decision := fs.StandbyDecision()
 
 	isReachable := fs.reaches(fs.standby.Name(), maxAnswerAge)
 	switch {

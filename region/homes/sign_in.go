@@ -87,7 +87,7 @@ func (h *Homes) SignIn(ctx context.Context, user, tokenHome string) (string, err
 	}
 
 	home, err := h.learnHome(ctx, user)
-	if home == "" && err == nil && len(h.peers.Unlinked()) > 0 {
+	if home == "" && err == nil && h.peers.MayHideUsers() {
 		err = ErrAway
 	}
 	lacksAnswers := tokenHome != "" && errors.Is(err, shard.ErrUnavailable)
@@ -127,11 +127,18 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 		return h.name, err
 	}
 
-	if next, err := h.NewUsersHome(ctx); err != nil || next != h.name {
+	chooseHome := h.NewUsersHome
+	if tokenHome != "" { // a drain is brief, and the app may have chosen the home for its zone
+		chooseHome = h.Successor
+	}
+	if next, err := chooseHome(ctx); err != nil || next != h.name {
 		if err == nil { // recorded here, because a token that names this region would send the user back
 			next, err = h.RegisterForAll(ctx, &logpb.UserHome{User: user, Home: next, NextHome: lost[next]})
 		}
 		return cmp.Or(lost[next], next), err
+	}
+	if standby := lost[h.name]; standby != "" && tokenHome != "" {
+		return standby, nil // it registers the user when they are relayed there
 	}
 	if lacksAnswers || (len(lost) > 0 && tokenHome != "") {
 		return h.registerHere(ctx, user)

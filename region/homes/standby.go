@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 // A region may have a standby region, which serves its users while it is lost. For the log, the standby is the next
@@ -126,6 +127,10 @@ func (s *Standby) prepareShard(ctx context.Context, number int) error {
 //
 // The user's own shard gets the standby last, so Prepare finds and repeats an attempt that was interrupted anywhere.
 func (s *Standby) addStandby(ctx context.Context, u *logpb.UserHome) error {
+	if s.peers.IsRetired(s.standby) {
+		return s.peers.CheckInService(s.standby)
+	}
+
 	u = &logpb.UserHome{User: u.GetUser(), Home: s.name, NextHome: s.standby, Moves: u.GetMoves() + 1}
 	if err := s.moves.prepareMove(ctx, u); err != nil {
 		return err
@@ -185,6 +190,32 @@ func (s *Standby) Progress(ctx context.Context) (*StandbyProgress, error) {
 
 	s.progress.Store(&countedProgress{p, time.Now()})
 	return p, nil
+}
+
+// CountPinnedOut counts the users of this region who are in a pinned room that the standby can't store.
+func (s *Standby) CountPinnedOut(ctx context.Context) (int, error) {
+	if len(s.moves.zones.Names()) == 0 {
+		return 0, nil
+	}
+
+	users := make(map[string]bool)
+	for _, sh := range s.shards {
+		q := &querypb.InventoryQuery{Part: querypb.InventoryQuery_USERS, Remaining: s.peers.All()}
+		for more := true; more; more = len(q.GetStart()) > 0 {
+			page, err := sh.Inventory(ctx, q)
+			if err != nil {
+				return 0, fmt.Errorf("count the members of pinned rooms: %w", err)
+			}
+
+			for _, p := range page.GetPinned() {
+				if !p.GetStranded() && !s.moves.zones.MayHold(s.standby, p.GetZone()) {
+					users[p.GetUser()] = true
+				}
+			}
+			q.Start = page.GetNext()
+		}
+	}
+	return len(users), nil
 }
 
 // countedProgress is a StandbyProgress with the time of its count.

@@ -68,6 +68,6 @@
 //
 // # Ownership
 //
-// Links owns its connections and readers. Close ends them. A Service only counts its tunnels. Links.mu is locked
-// before peer.mu, and path.mu last. lookahead.mu and pacer.mu are leaves.
+// Links owns its connections and readers. Close ends them. A Service only counts its tunnels, and remembers the
+// removed regions that greet it. Links.mu is locked before peer.mu, and path.mu last. The other locks are leaves.
 package link

@@ -48,6 +48,7 @@ func (l *Links) WatchLostRegions(ctx context.Context) {
 			})
 		})
 	}
+	running.Go(func() { l.leadership.RunWhileLeader(ctx, 0, l.reportUsers) })
 
 	for wait := time.Duration(0); retry.Sleep(ctx, wait); wait = clock.UntilTick(lostInterval) {
 		roster, err := l.region.Peers.Refresh(ctx)
@@ -58,7 +59,8 @@ func (l *Links) WatchLostRegions(ctx context.Context) {
 		if err := l.unlink(roster.GetLost()); err != nil {
 			l.cfg.Logger.Warn("cannot close the link to a removed region", "err", err)
 		}
-		_ = l.region.Peers.Enlist(ctx, roster) // the next iteration retries
+		_ = l.region.Peers.LearnLostLogs(ctx, roster) // the next iteration retries
+		_ = l.region.Peers.Enlist(ctx, roster)        // likewise
 	}
 }
 

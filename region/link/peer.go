@@ -1,6 +1,7 @@
 package link
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -227,6 +228,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	sentAt := p.now()
 	silentSince := time.Now() // p.now may differ from time.Now, with which SilentSince is compared
 	q.Region, _ = p.ownRegion()
+	q.IsRemoved = p.isOwnLogRemoved()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {
 		wasImpatient := ctx.Err() != nil && p.conn.pace.isCongested() // then the region isn't silent
@@ -256,14 +258,21 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	}
 
 	p.update(func() {
+		var impairedSince time.Time
+		if reply.GetIsImpaired() {
+			impairedSince = cmp.Or(p.info.ImpairedSince, p.info.SilentSince, time.Now())
+		}
+
 		p.url = reply.GetUrl()
 		p.info = peers.Info{
-			IsKnown:   true,
-			Standby:   reply.GetStandby(),
-			Failovers: reply.GetFailovers(),
-			Reachable: reachable,
-			Links:     links,
-			Version:   p.info.Version,
+			IsKnown:       true,
+			Standby:       reply.GetStandby(),
+			Failovers:     reply.GetFailovers(),
+			Reachable:     reachable,
+			Links:         links,
+			Version:       p.info.Version,
+			ImpairedSince: impairedSince,
+			LostLogs:      reply.GetLostLogs(),
 		}
 		p.greetedAt = time.Now()
 		p.info.Zones = reply.GetZones()

@@ -49,6 +49,7 @@ type Service struct {
 	region       *region.Region
 	relayHandler RelayHandler
 	tunnels      *tunnelService
+	removed      removedCallers
 }
 
 var _ linkpb.RegionServer = (*Service)(nil)
@@ -208,6 +209,10 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 	reply.Zones = s.region.Zones.Holdings()
 	reply.CutOff = s.IsCutOff != nil && s.IsCutOff()
+	reply.IsImpaired = reply.GetCutOff() || s.region.HasLostShard()
+	reply.LostLogs = s.region.Peers.LostLogs(q.GetRegion())
+	s.noteUnlinked(ctx, q)
+
 	reachable := s.region.Failovers.ReachableRegions()
 	for _, name := range s.region.Peers.Names() {
 		if serves, isReachable := reachable[name]; isReachable {

@@ -44,6 +44,10 @@ type Info struct {
 	Reachable map[string][]string
 	// Links has the regions that it links. An earlier version reports only those that it reaches.
 	Links []string
+	// ImpairedSince is since when its answers have said that it can't serve all of its users, or zero.
+	ImpairedSince time.Time
+	// LostLogs has the origins of this region's logs that were removed as lost, as far as it knows.
+	LostLogs []string
 }
 
 // Positions are the positions of another region, by shard.

@@ -47,6 +47,7 @@ type Absentee struct {
 
 // roster is the result of a Refresh. It includes the linked regions, because a reload can unlink them at any time.
 type roster struct {
+	stored     *logpb.Roster
 	regions    map[string]*Absentee
 	hasRecords bool // the entry version supports them
 }
@@ -85,7 +86,11 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 		return nil, fmt.Errorf("read the list of regions: %w", err)
 	}
 
-	r := &roster{regions: make(map[string]*Absentee), hasRecords: feature.Roster.IsIn(stored.GetVersion())}
+	r := &roster{
+		stored:     stored,
+		regions:    make(map[string]*Absentee),
+		hasRecords: feature.Roster.IsIn(stored.GetVersion()),
+	}
 	for _, name := range stored.GetKnown() {
 		r.add(name)
 	}
@@ -130,14 +135,22 @@ func (p *Peers) Enlist(ctx context.Context, stored *logpb.Roster) error {
 
 // RecordRemoval records that an operator has removed a region, if the entry version supports that.
 func (p *Peers) RecordRemoval(ctx context.Context, name string) error {
+	return p.recordRemoval(ctx, &logpb.RegionRecord{Region: name, IsRemoved: true})
+}
+
+// RecordLoss records that an operator has removed a region as lost, so that its log stops if it ever returns.
+func (p *Peers) RecordLoss(ctx context.Context, name string) error {
+	return p.recordRemoval(ctx, &logpb.RegionRecord{Region: name, IsRemoved: true, IsLost: true})
+}
+
+func (p *Peers) recordRemoval(ctx context.Context, record *logpb.RegionRecord) error {
 	stored, err := p.Refresh(ctx)
 	if err != nil || !feature.Roster.IsIn(stored.GetVersion()) {
 		return err
 	}
 
-	record := &logpb.RegionRecord{Region: name, IsRemoved: true}
 	if _, err := p.shards[0].Execute(ctx, &logpb.Command{RecordRegion: record}); err != nil {
-		return fmt.Errorf("record the removal of %s: %w", name, err)
+		return fmt.Errorf("record the removal of %s: %w", record.GetRegion(), err)
 	}
 	_, err = p.Refresh(ctx)
 	return err
@@ -194,6 +207,30 @@ func (p *Peers) Unlinked() (names []string) {
 		}
 	}
 	return names
+}
+
+// MayHideUsers reports whether a user whom no linked region knows could have their home in an Unlinked one.
+func (p *Peers) MayHideUsers() bool {
+	return slices.ContainsFunc(p.Unlinked(), func(name string) bool { return !p.isUnused(name) })
+}
+
+// isUnused reports whether this region has never linked another, which last said that it had no users.
+func (p *Peers) isUnused(name string) bool {
+	r := p.roster.Load()
+	return r != nil && slices.Contains(r.stored.GetUnused(), name)
+}
+
+// NoteUsers records whether a region that isn't linked has users, if that is news.
+func (p *Peers) NoteUsers(ctx context.Context, name string, hasUsers bool) error {
+	r := p.roster.Load()
+	if r == nil || !feature.UnusedRegions.IsIn(r.stored.GetVersion()) || p.isUnused(name) != hasUsers {
+		return nil
+	}
+
+	_, err := p.shards[0].Execute(ctx, &logpb.Command{
+		ReaderPosition: &logpb.ReaderPosition{Region: name, HasUsers: &hasUsers},
+	})
+	return err
 }
 
 // All returns the linked regions, and then the Unlinked ones, to which every request fails as unavailable. It replaces

@@ -109,7 +109,7 @@ func (r *Remover) recordRemoval(ctx context.Context, name string) error {
 		}
 	}
 
-	if err := r.own.Peers.RecordRemoval(ctx, name); err != nil {
+	if err := r.own.Peers.RecordLoss(ctx, name); err != nil {
 		return err
 	}
 	for _, sh := range r.own.Shards {

@@ -83,6 +83,10 @@ func (a *attempt) checkRegions(ctx context.Context) error {
 		}
 	}
 
+	if err := a.own.Peers.CheckInService(a.To); err != nil {
+		add("%v", err)
+	}
+
 	if !a.IsLost {
 		for _, name := range a.own.Peers.Unlinked() {
 			if absentee, _ := a.own.Peers.Absentee(name); absentee.WasRemoved {

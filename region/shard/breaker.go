@@ -26,6 +26,9 @@ type Breaker struct {
 // SetLost sets whether requests fail with ErrLost.
 func (b *Breaker) SetLost(isLost bool) { b.isLost.Store(isLost) }
 
+// IsLost returns what SetLost has set.
+func (b *Breaker) IsLost() bool { return b.isLost.Load() }
+
 // Append implements Client.
 func (b *Breaker) Append(ctx context.Context, command *logpb.Command, onResult commitlog.ResultFunc) error {
 	if b.isLost.Load() {

@@ -42,18 +42,38 @@ var bootstrapQuery = register(query[noArgs, *logpb.Bootstrap]{
 // ErrRolledBack means that a shard's disks were replaced by an earlier copy, and that it waits for a recovery.
 var ErrRolledBack = errors.New("the region must be recovered")
 
+// ErrRemoved is an ErrRolledBack that no recovery ends: the log has learned that it was removed as lost.
+var ErrRemoved error = removedError{}
+
+type removedError struct{}
+
+func (removedError) Error() string {
+	return state.DescribeRollback(&logpb.Rollback{IsRemoved: true}) + ", so it serves nobody. Its data is kept. " +
+		"Stop its nodes or, to add the region again, start them with an empty data_dir, database and file storage"
+}
+
+func (removedError) Unwrap() error { return ErrRolledBack }
+
+// RollbackError returns the ErrRolledBack for what a shard has recorded.
+func RollbackError(r *logpb.Rollback) error {
+	if r.GetIsRemoved() {
+		return ErrRemoved
+	}
+	return fmt.Errorf("%w: %s", ErrRolledBack, state.DescribeRollback(r))
+}
+
 // CheckPosition asks the shard to verify that a reader's position is part of the shard's history. It returns
 // ErrRolledBack if the check fails, or has failed for any reader before. b is the result of Bootstrap.
 func (s Shard) CheckPosition(ctx context.Context, b *logpb.Bootstrap, x *logpb.PositionCheck) error {
 	if r := b.GetRollback(); r != nil {
-		return fmt.Errorf("%w: %s", ErrRolledBack, state.DescribeRollback(r))
+		return RollbackError(r)
 	}
 
 	switch isEarlier := !feature.RollbackDetection.IsIn(b.GetInUse()); {
 	case !state.SameLog(x.GetOrigin(), b.GetOrigin()), isEarlier && x.GetTenure() == 0:
 		return nil
 	case isEarlier: // only a rollback lowers the version. This log can't record that, so it refuses each reader
-		return fmt.Errorf("%w: %s", ErrRolledBack, state.DescribeRollback(&logpb.Rollback{Reader: x.GetReader()}))
+		return RollbackError(&logpb.Rollback{Reader: x.GetReader()})
 	}
 
 	result, err := s.AppendSync(ctx, &logpb.Command{CheckPosition: x})
