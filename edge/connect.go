@@ -62,16 +62,21 @@ func (s *Server) serve(conn connection.Conn, entry entryPoint, release func()) {
 // route starts a session for the client, or relays the client to its home region. It calls onEnd when the session or
 // the relay ends. If neither is possible now, it returns the error for the client, which may then send another hello.
 func (s *Server) route(conn connection.Conn, entry entryPoint, h clientHello, onEnd func(error)) (refusal *wire.Error) {
+	s.arrivals.Add(1)
 	validity := h.validity
+	release := func() {
+		validity.Close()
+		s.departures.Add(1)
+	}
 	endConnection := onEnd
 	onEnd = func(err error) {
-		validity.Close()
+		release()
 		endConnection(err)
 	}
 	defer func() {
 		h.ticket.Leave()
 		if refusal != nil {
-			validity.Close()
+			release()
 		}
 	}()
 

@@ -96,7 +96,7 @@ func (s *Server) serveSocket(socket *connection.Socket, r *http.Request, release
 		distances: s.nearest.NewReporter(from.Addr()),
 		cookie:    signin.SessionToken(r),
 	}
-	if entry.nearest != "" && s.cfg.Links != nil && s.cfg.Links.IsUnreachable(entry.nearest) {
+	if entry.nearest != "" && !s.canRecommend(entry.nearest) {
 		entry.nearest = ""
 	}
 
@@ -111,6 +111,12 @@ func (s *Server) serveSocket(socket *connection.Socket, r *http.Request, release
 	}
 
 	s.acceptLocked(socket, entry, release)
+}
+
+// canRecommend reports whether clients should move to another region that is nearer to them.
+func (s *Server) canRecommend(region string) bool {
+	isUnreachable := s.cfg.Links != nil && s.cfg.Links.IsUnreachable(region)
+	return !isUnreachable && !s.region.Peers.IsWithdrawn(region)
 }
 
 // ServeRoaming serves a roaming client of this home region until it disconnects. A server that drains or is cut off

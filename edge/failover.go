@@ -13,16 +13,11 @@ import (
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/internal/util/retry"
 )
 
-const (
-	// reconnectInterval is the time between two clients that are sent to another region after a failover.
-	reconnectInterval = time.Millisecond
-	// maxFailoverWait is how long a new client waits here until the standby of its home region takes over. After that,
-	// the client tries another region, which may still reach its home.
-	maxFailoverWait = time.Second
-)
+// maxFailoverWait is how long a new client waits here until the standby of its home region takes over. After that, the
+// client tries another region, which may still reach its home.
+const maxFailoverWait = time.Second
 
 // followFailovers applies each change of the lost regions, until the server is closed.
 func (s *Server) followFailovers() {
@@ -60,18 +55,21 @@ func (s *Server) applyFailovers(previous, lost map[string]string) {
 
 // disconnectUnserved disconnects the clients of all users whom this region does not serve any more.
 func (s *Server) disconnectUnserved() {
-	for _, user := range s.hub.Users() {
-		if s.ctx.Err() != nil {
-			return
-		}
+	users := make(map[string]bool)
+	for _, sess := range s.allSessions() {
+		users[sess.User] = true
+	}
 
+	for user := range users {
 		u, err := s.region.UserShard(user).UserHome(s.ctx, user)
 		if err != nil || u.GetHome() == "" || s.region.Failovers.ServingRegion(u) == s.region.Name() {
 			continue
 		}
 
+		if !s.awaitTurnToLeave() {
+			return
+		}
 		s.disconnectMoved(u)
-		retry.Sleep(s.ctx, reconnectInterval)
 	}
 }
 

@@ -83,6 +83,13 @@ func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
+	if r.URL.Query().Has("dns") {
+		if err := s.checkDNS(r); err != nil {
+			writeStatus(w, http.StatusServiceUnavailable, err.Error())
+			return
+		}
+	}
+
 	status := "ready"
 	if err := s.SignInProblem(); err != nil {
 		status += "\nsign-in is unavailable: " + err.Error() // the node still serves users who are signed in
@@ -180,9 +187,9 @@ type regionLocation struct {
 	Via string `json:"via,omitempty"`
 }
 
-// locate returns the name of this region and the URLs of all regions.
+// locate returns the name of this region and the URLs of the regions that are in service.
 func (s *Server) locate(w http.ResponseWriter, _ *http.Request) {
-	places := s.cfg.RegionURLs()
+	places := s.offeredRegions()
 	regions := make([]regionLocation, len(places))
 	var distances map[string]time.Duration
 	if s.cfg.Links != nil {

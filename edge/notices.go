@@ -85,7 +85,7 @@ func (s *Server) movedGoaway(home string) *wire.Goaway {
 	return &wire.Goaway{
 		Reason:  "your home region is now " + home,
 		RetryMS: limits.MinReconnectDelay.Milliseconds(),
-		Regions: s.cfg.RegionURLs(),
+		Regions: s.destinations(),
 	}
 }
 

@@ -88,7 +88,7 @@ func (s *Server) welcomeProbe(ctx context.Context, conn connection.Conn, entry e
 	if err := s.checkCutOff(); err != nil {
 		return err
 	}
-	home, err := s.region.Homes.NewUsersHome(ctx)
+	home, err := s.region.Homes.Successor(ctx)
 	if err != nil {
 		return err
 	}

@@ -28,7 +28,7 @@ func TestProbeGetsItsMessageBackAndLeavesNothing(t *testing.T) {
 	require.Equal(t, conv, next[*wire.Sent](p).Conv)
 	require.Equal(t, "k", next[*wire.Event](p).Event.Key)
 	require.Equal(t, closeProbe, p.closed())
-	require.Empty(t, n.server.hub.Users())
+	require.Empty(t, n.server.allSessions())
 	for _, shard := range n.server.region.Shards() {
 		rows, err := shard.LastRow(t.Context())
 		require.NoError(t, err)

@@ -59,6 +59,9 @@ func (s *Server) routeAway(
 			onEnd(&connection.CloseError{Code: c.Code, Reason: c.Reason})
 			return true, nil
 		case err == nil:
+			if _, isPipe := conn.(*connection.Pipe); !isPipe || !h.hello.RequestsOnly { // an HTTP request can't move
+				defer s.trackRelayed(conn)()
+			}
 			isReading.Store(true)
 			onEnd(s.relay(conn, relay, h.validity, entry.distances))
 			return true, nil

@@ -57,8 +57,12 @@ type Server struct {
 	reads      *admission.Queue
 	nearest    *nearest.Tracker
 
+	// arrivals and departures count the clients whose hello was accepted.
+	arrivals, departures atomic.Uint64
+
 	mu       sync.Mutex
 	conns    connectionSet
+	relayed  map[connection.Conn]struct{} // the connections that a drain of the region sends away
 	sessions map[*session]struct{}
 	seen     map[*visit]sighting // the sessions of people that have begun or ended since storeSeen
 	draining bool
@@ -77,9 +81,9 @@ func New(cfg Config) *Server {
 		overload:  limits.NewOverload(len(cfg.Region.Shards())),
 		signIns:   limits.NewQueue(),
 		reads:     limits.NewQueue(),
-		nearest:   nearest.NewTracker(cfg.Region.Name(), cfg.RegionURLs, cfg.Now),
 		anonymous: limits.NewThrottle(anonymousBurst),
 		conns:     newConnectionSet(),
+		relayed:   make(map[connection.Conn]struct{}),
 		sessions:  make(map[*session]struct{}),
 	}
 
@@ -95,6 +99,7 @@ func New(cfg Config) *Server {
 	s.background.Go(func() { s.login.Run(s.ctx) })
 	s.background.Go(s.heartbeat)
 	s.background.Go(s.followFailovers)
+	s.background.Go(s.followDrain)
 	s.background.Go(s.watchLeaders)
 	s.background.Go(s.watchLoad)
 	if cfg.Latency != nil {
@@ -108,6 +113,7 @@ func New(cfg Config) *Server {
 func (s *Server) connectParts() {
 	cfg := &s.cfg
 	s.workers = workers.New(s.ctx.Done())
+	s.nearest = nearest.NewTracker(s.region.Name(), s.offeredRegions, cfg.Now)
 	s.verifier = tokens.NewVerifier(s.tokens, func() time.Time { return s.tokenTime(time.Now()) }, s.log)
 	s.upgrader = &connection.Upgrader{
 		Compression:    cfg.Compression,

@@ -192,6 +192,8 @@ func (c *Client) selectNode(end connectionEnd) (isRoundOver bool) {
 	case end.lasted == 0 || errors.Is(end.err, errSilent):
 		c.dialer.avoidLatest()
 		return c.endpoints.recordFailure()
+	case end.mustLeave:
+		c.endpoints.leaveRegion()
 	case end.isSentAway:
 		c.dialer.avoidLatest()
 		c.endpoints.skipNode()

@@ -23,7 +23,7 @@ type Config struct {
 	URLs []string
 	// Roam makes the client connect to other regions while none of URLs answers with a welcome. It learns them from
 	// /v1/locate and goaway frames. The client returns once one of URLs is clearly nearer, or the user's home region is
-	// no farther away.
+	// no farther away. It also leaves a region that an operator drains.
 	Roam bool
 	// Token returns a token. It is called before each connection. The client gives up if the server refuses a token
 	// and Token then returns the same one again. The client belongs to the user of its first welcome, and ends with

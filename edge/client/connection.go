@@ -45,6 +45,9 @@ type connection struct {
 
 	// isSentAway means that the server has sent a goaway.
 	isSentAway bool
+	// region is the region in the welcome. mustLeave means that the goaway has listed only other regions.
+	region    string
+	mustLeave bool
 	// dialPatience is how long each step of opening a WebSocket may take: see dialSocket.
 	dialPatience time.Duration
 	posted       chan struct{} // wakes watchMessages when a message is sent; has room for one signal
@@ -62,6 +65,8 @@ type connectionEnd struct {
 	lasted time.Duration // time since the welcome; 0 without one
 	// isSentAway means that the server has ended a session with a goaway.
 	isSentAway bool
+	// mustLeave means that the region is being taken out of service.
+	mustLeave bool
 	// tokenRefused means that the client ends unless Config.Token returns a different token.
 	tokenRefused bool
 }
@@ -116,6 +121,7 @@ func (c *Client) connect(url string) connectionEnd {
 	}
 
 	start := time.Now()
+	l.region = welcome.Region
 	c.startSession(url, welcome)
 	var others sync.WaitGroup
 	others.Go(l.write)
@@ -140,6 +146,7 @@ func (c *Client) connect(url string) connectionEnd {
 		reason:       l.reason,
 		lasted:       max(time.Since(start), 1),
 		isSentAway:   l.isSentAway,
+		mustLeave:    l.mustLeave,
 		tokenRefused: refused,
 	}
 }
@@ -404,6 +411,7 @@ func (l *connection) handleGoaway(f *wire.Goaway) {
 	l.isSentAway = true
 	if l.c.cfg.Roam && len(f.Regions) > 0 {
 		l.c.endpoints.setRegions("", f.Regions)
+		l.mustLeave = !slices.ContainsFunc(f.Regions, func(p wire.Place) bool { return p.Name == l.region })
 	}
 }
 

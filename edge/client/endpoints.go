@@ -98,6 +98,20 @@ func (l *endpointList) skipNode() {
 	}
 }
 
+// leaveRegion selects a URL after a session in a region that is being taken out of service: the configured ones if the
+// client was elsewhere, and otherwise the first of the other regions.
+func (l *endpointList) leaveRegion() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.hasMoved = false
+	if _, isRoaming := l.currentLocked(); isRoaming || len(l.others) == 0 {
+		l.next = 0
+	} else {
+		l.next = maxTries * len(l.configured)
+	}
+}
+
 // moveTo selects a URL for the next connection, because it is nearer: a configured URL, or another region's.
 func (l *endpointList) moveTo(url string) {
 	l.mu.Lock()

@@ -90,13 +90,13 @@ func (l *connection) moveWhenIdle(url string) {
 // one if that is clearly nearer than the current region, and otherwise "". A client that has left the configured URLs
 // prefers its home region if that is no farther away, because every other region only relays its frames there.
 func (l *connection) findNearer(web *http.Client, url string, nodeLocation location, welcome *wire.Welcome) string {
-	current := l.distance(web, url)
+	current := l.distance(web, url, readyPath)
 	nearest := ""
 	shortest := current
 	known := map[string]bool{url: true} // URLs that need no measurement
 	measure := func(other string) time.Duration {
 		known[other] = true
-		d := l.distance(web, other)
+		d := l.distance(web, other, inServicePath)
 		if wire.IsClearlyShorter(d, current) && d < shortest {
 			nearest = other
 			shortest = d
@@ -132,7 +132,7 @@ func (l *connection) findNearer(web *http.Client, url string, nodeLocation locat
 	// The client's own network may have been slow at first. That must neither cause a move nor be reported to the
 	// server.
 	if nearest != "" || home != "" {
-		current = min(current, l.distance(web, url))
+		current = min(current, l.distance(web, url, readyPath))
 	}
 	if nodeLocation.Region != "" && current != unreachable {
 		measured[nodeLocation.Region] = milliseconds(current)
@@ -167,7 +167,7 @@ func (l *connection) findHome(
 	}
 
 	for _, url := range urls {
-		if d := l.distance(web, url); d != unreachable && d <= within {
+		if d := l.distance(web, url, inServicePath); d != unreachable && d <= within {
 			return url, d
 		}
 	}
@@ -211,17 +211,21 @@ func (l *connection) reportDistances(measured map[string]float64) {
 // unreachable is the distance to a node that is not ready.
 const unreachable = time.Hour
 
-// distance returns the round trip to a node.
-func (l *connection) distance(web *http.Client, url string) time.Duration {
+// A node that is ready keeps its clients, but only one in service should get others. Nodes of 1.2.0 and earlier don't
+// tell the two apart.
+const readyPath, inServicePath = "/readyz", "/readyz?dns"
+
+// distance returns the round trip to a node, if it passes the check at a path.
+func (l *connection) distance(web *http.Client, url, path string) time.Duration {
 	// The first request establishes the connection, so that each further request measures one round trip.
-	if l.get(web, url, "/readyz", nil) != nil {
+	if l.get(web, url, path, nil) != nil {
 		return unreachable
 	}
 
 	shortest := unreachable
 	for range probes {
 		start := time.Now()
-		if l.get(web, url, "/readyz", nil) != nil {
+		if l.get(web, url, path, nil) != nil {
 			return unreachable
 		}
 		shortest = min(shortest, time.Since(start))

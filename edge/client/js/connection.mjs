@@ -396,6 +396,8 @@ export class Connection {
       // The server closes the connection next. If it does not, the client does.
       this.leaving = frame;
       if (frame.regions) this.places.learn(frame.regions);
+      const isDrained = this.state === 'online' && frame.regions?.every(({ name }) => name !== this.welcome.region);
+      if (isDrained) this.places.leave(({ name }) => !isCookie(this.token) || this.places.knowing.has(name));
       this.#timer('leave', ANSWER_WITHIN, () => this.#closed({}));
       return;
     }
@@ -535,7 +537,7 @@ export class Connection {
   // goHome returns to the page's own host if that is ready again, and better than the connected region.
   async #goHome() {
     const { socket } = this;
-    const nearer = await this.#ask('/readyz') && await this.#isOwnBetter();
+    const nearer = await this.#ask('/readyz?dns') && await this.#isOwnBetter();
     if (this.rtt && this.socket === socket) await this.#report();
     if (this.socket !== socket) return; // the connection has changed meanwhile
     if (!nearer) {

@@ -106,6 +106,16 @@ export class Places {
     this.chosen = false;
   }
 
+  /**
+   * Selects another place than a region that is being taken out of service.
+   * @param {(place: {name: string, url: string}) => boolean} canUse
+   */
+  leave(canUse) {
+    const next = this.away ? this.own : this.others.find(canUse) ?? this.own;
+    this.home();
+    this.at = next;
+  }
+
   // moveTo selects one of the others, because it is nearer.
   moveTo(place) {
     this.at = place;

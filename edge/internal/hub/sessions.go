@@ -1,21 +1,11 @@
 package hub
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // These methods reach the sessions of users with frames that are not events.
-
-// Users returns the users who have a session on this node.
-func (h *Hub) Users() []string {
-	h.mu.Lock()
-	defer h.mu.Unlock()
-	return slices.Collect(maps.Keys(h.users))
-}
 
 // SendToMembers sends a frame to the sessions of users who are members of a conversation: only to sessions that isFor
 // accepts, unless isFor is nil. It returns the number of sessions whose queue was full.

@@ -58,6 +58,7 @@ func (t *timeSlots) reserve(earliest, latest time.Time, perSecond int) (at time.
 type ReconnectPace struct {
 	signIns    timeSlots // of clients that wait at this node
 	reconnects timeSlots // of clients that must reconnect: for their sign-in here, or at another node
+	departures timeSlots // of clients that are sent to another region
 }
 
 // WaitForSignIn waits for a client's turn to sign in, and returns 0. If the turn is more than maxSignInWait away, it
@@ -80,6 +81,16 @@ func (p *ReconnectPace) ReconnectDelay(minDelay time.Duration, perSecond int) ti
 	now := time.Now()
 	at, _ := p.reconnects.reserve(now.Add(minDelay), time.Time{}, perSecond)
 	return at.Sub(now)
+}
+
+// WaitToLeave waits for the turn of a client that is sent to another region. It returns false if ctx ends first.
+func (p *ReconnectPace) WaitToLeave(ctx context.Context, perSecond int) bool {
+	now := time.Now()
+	at, _ := p.departures.reserve(now.Add(-idleCredit), time.Time{}, perSecond)
+	if wait := at.Sub(now); wait > 0 {
+		return retry.Sleep(ctx, wait)
+	}
+	return ctx.Err() == nil
 }
 
 // DrainSlot returns how long after the start of the drain client i is disconnected, and the client's retry delay.

@@ -115,7 +115,10 @@ func (h *Handler) enterRoom(c *call, in *invitation, user string) (conv string) 
 
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(c.ctx), registerTimeout)
 	defer cancel()
-	home, err := h.region.Homes.NewUsersHome(ctx)
+	home, err := h.region.Homes.Home(ctx, user)
+	if home == "" { // their first sign-in assigns it
+		home, err = h.region.Homes.NewUsersHome(ctx)
+	}
 	if err == nil {
 		err = h.join(ctx, in, logpb.InvitationChange_ENTER, user, home)
 	}

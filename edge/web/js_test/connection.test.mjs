@@ -174,7 +174,7 @@ async function away(home = 'us-east') {
       if (mode === 'same-origin') throw new TypeError('Failed to fetch'); // as for a page of another origin
       if (url === 'https://eu-west.test/v1/locate') await new Promise((resolve) => { time.env().setTimeout(resolve, t.distance); });
       if (url.endsWith('/v1/locate')) return { status: 200, json: async () => REGIONS };
-      assert.equal(url, 'https://us-east.test/readyz');
+      assert.equal(url, 'https://us-east.test/readyz?dns');
       return { status: t.ready ? 200 : 503, json: async () => { throw new Error('not JSON'); } };
     } },
   });
@@ -266,6 +266,22 @@ test('a device without a network says nothing of the regions', async () => {
   assert.deepEqual(new Set(t.hosts().slice(2)), new Set(['eu-west']));
   await t.online('eu-west');
   assert.equal(t.connection.state, 'online');
+});
+
+test('leaves a region that a goaway omits, and returns once it passes the DNS check', async () => {
+  const t = await away();
+  t.ready = true;
+  await t.time.pass(60_000);
+  await t.online('us-east');
+
+  t.ready = false;
+  await t.net.last().frame({ t: 'goaway', retry_ms: 100, regions: [{ name: 'eu-west', url: 'https://eu-west.test' }] });
+  await t.lose();
+  assert.equal(t.hosts().at(-1), 'eu-west');
+  await t.online('eu-west');
+  await t.time.pass(600_000);
+  assert.equal(t.hosts().at(-1), 'eu-west');
+  t.connection.close();
 });
 
 test('a goaway names the regions to go to', async () => {

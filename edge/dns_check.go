@@ -1,0 +1,5 @@
+package edge
+
+import "net/http"
+
+func (s *Server) checkDNS(r *http.Request) error { return s.checkInService() }
