@@ -93,6 +93,7 @@ func adminGroups(api *admin.Client) []commandGroup {
 		}},
 		{"Nodes and regions", []*cobra.Command{
 			newAdoptDatabase(api),
+			newDrain(api),
 			newFailover(api),
 			newFinalizeUpgrade(api),
 			newRegions(api),

@@ -13,7 +13,7 @@ func newFailover(api *admin.Client) *cobra.Command {
 		Short: "Fail a region over to its standby, or fail it back",
 		Long: `Serve a region's users from its standby, even if the region is healthy, until you run the command
 again with --back. Run this against a node in the standby region. All regions follow within seconds,
-and clients reconnect gradually.
+and clients reconnect gradually. For maintenance, use parley admin drain instead.
 
 By default, the standby fails over and back automatically. --back restores that behavior. With
 --back --hold, the standby does not take over even if the region is lost, until the next --back.`,

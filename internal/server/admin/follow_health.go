@@ -63,7 +63,7 @@ func (b *Backend) settleTime() time.Duration {
 // checkCalm returns an error if this node has noticed an outage, or has only just started.
 func (b *Backend) checkCalm() error {
 	if b.Region.Failovers.CalmFor() < b.settleTime() {
-		return errors.New("a region is unreachable or served by its standby, or has only just recovered")
+		return errors.New("a region is unreachable, drained or served by its standby, or has only just recovered")
 	}
 	return nil
 }

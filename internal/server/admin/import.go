@@ -42,6 +42,10 @@ func (b *Backend) serveImport(w http.ResponseWriter, r *http.Request) {
 			http.StatusBadRequest)
 		return
 	}
+	if err := b.Region.Peers.CheckInService(b.RegionName); err != nil { // it would have the only copy of the rooms
+		fail(w, r, fmt.Errorf("%w, or import in another region", err))
+		return
+	}
 	if err := b.importer.Serve(w, r, req.DryRun); err != nil {
 		fail(w, r, err)
 	}

@@ -2,6 +2,7 @@ package admin
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"sync"
@@ -32,6 +33,14 @@ type Status struct {
 	StandbyLacks *history.Lack `json:"standby_lacks,omitempty"`
 	// ServedBy is the standby that serves the region's users because of parley admin failover.
 	ServedBy string `json:"served_by,omitempty"`
+	// IsServedForDrain means that ServedBy serves them because of parley admin drain instead.
+	IsServedForDrain bool `json:"served_for_drain,omitempty"`
+	// Drains has the drained regions, which may include this one.
+	Drains []DrainStatus `json:"drains,omitempty"`
+	// Retired has the regions that were removed as planned, but are still linked. It may include this one.
+	Retired []string `json:"retired,omitempty"`
+	// IsRemoved means that this region's commit log was removed as lost, and serves nobody.
+	IsRemoved bool `json:"removed,omitempty"`
 	// NewUsersHome is the home region of new users if it is another one, because of parley admin rehome --from.
 	NewUsersHome string           `json:"new_users_home,omitempty"`
 	Failovers    []FailoverStatus `json:"failovers,omitempty"` // the regions whose standby this one is
@@ -87,6 +96,8 @@ type FailoverStatus struct {
 	Active bool      `json:"active"` // this region serves its users
 	Held   bool      `json:"held"`   // by parley admin failover
 	Since  time.Time `json:"since"`
+	// ForDrain means that it serves them because of parley admin drain.
+	ForDrain bool `json:"for_drain,omitempty"`
 }
 
 // StorageProblem is storage that is not declared to be inside a zone that requires it.
@@ -123,7 +134,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 	queries.Go(func() { s.StandbyLacks = b.askStandbyForLack(ctx) })
 	queries.Go(func() { s.Residency = b.Storage.Problems(ctx) })
 	queries.Go(func() {
-		if home, err := b.Region.Homes.NewUsersHome(ctx); err == nil && home != b.RegionName {
+		if home, err := b.Region.Homes.Successor(ctx); err == nil && home != b.RegionName {
 			s.NewUsersHome = home
 		}
 	})
@@ -147,17 +158,28 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 		}
 	}
 	s.Unlinked = b.Region.Peers.Absentees()
-	s.ServedBy = b.Region.Failovers.Lost()[b.RegionName]
-	for _, f := range b.Region.Failovers.Decisions() {
-		s.Failovers = append(s.Failovers, FailoverStatus{
-			Region: f.GetRegion(),
-			Active: f.GetActive(),
-			Held:   f.GetHeld(),
-			Since:  time.UnixMilli(f.GetSince()).UTC(),
-		})
-	}
+	b.describeService(&s)
 	s.Differences = s.CompareSettings()
 	return s, nil
+}
+
+// describeService sets the fields that say which regions are out of service, and who serves their users.
+func (b *Backend) describeService(s *Status) {
+	s.Drains = b.drains()
+	s.Retired = slices.DeleteFunc(b.AllRegions(), func(name string) bool { return !b.Region.Peers.IsRetired(name) })
+	s.IsRemoved = errors.Is(b.Region.CheckRollback(), shard.ErrRemoved)
+
+	s.ServedBy = b.Region.Failovers.Lost()[b.RegionName]
+	s.IsServedForDrain = s.ServedBy != "" && b.Region.Failovers.StandbyDecision().GetForDrain()
+	for _, f := range b.Region.Failovers.Decisions() {
+		s.Failovers = append(s.Failovers, FailoverStatus{
+			Region:   f.GetRegion(),
+			Active:   f.GetActive(),
+			Held:     f.GetHeld(),
+			Since:    time.UnixMilli(f.GetSince()).UTC(),
+			ForDrain: f.GetForDrain(),
+		})
+	}
 }
 
 // checkDatabase sets the fields about this node's database. The shards' status reports whatever doesn't respond.

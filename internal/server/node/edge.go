@@ -65,6 +65,7 @@ func edgePart(n *Node) part {
 		},
 		status: func(s *report.Sources) {
 			s.Self = n.edge
+			s.Clients = n.edge.Clients
 			s.Misrouted = n.misrouted
 			s.SendHook = n.sendHookStatus
 		},

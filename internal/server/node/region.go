@@ -93,8 +93,30 @@ func detoursOf(c *config.Config) link.Detours {
 func failoversPart(n *Node) part {
 	return part{start: func(context.Context) error {
 		n.background.run(n.region.Failovers.Watch)
+		n.metrics.register(n.serviceGauges())
 		return nil
 	}}
+}
+
+// serviceGauges exports which regions are drained, and whose users this region serves as their standby.
+func (n *Node) serviceGauges() *gauges {
+	g := &gauges{}
+	drained := g.add("parley_region_drained", "1 while an operator has drained the named region, else 0.", "name")
+	serving := g.add("parley_standby_serving",
+		"1 while this region serves the users of the named region as their standby, else 0.", "name")
+
+	g.collect = func(emit emitFunc) {
+		for _, f := range n.region.Failovers.Decisions() {
+			emit(serving, boolValue(f.GetActive()), f.GetRegion())
+		}
+		if !n.region.Peers.HasRoster() {
+			return
+		}
+		for _, name := range append(n.links.Names(), n.cfg.Region) {
+			emit(drained, boolValue(n.region.Peers.Drain(name) != nil), name)
+		}
+	}
+	return g
 }
 
 // maintenancePart does the region's background work for the shards that this node leads: standbys and failovers,

@@ -6,6 +6,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/link"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 // replicationPart serves other regions, and reads their commit logs. It stops when regionPart closes the links.
@@ -24,16 +25,19 @@ func replicationPart(n *Node) part {
 			service.Open(n.region, n.edge)
 			service.CarryDetours(n.links)
 			n.links.Follow(n.region, n.waitForLeadership)
-			n.metrics.register(linkGauges(n.links, service))
+			n.metrics.register(linkGauges(n.links, service, n.region.Peers))
 			return nil
 		},
-		status: func(s *report.Sources) { s.StuckLinks = n.links.Stuck },
-		run:    func(ctx context.Context) { n.links.WatchLostRegions(ctx) },
+		status: func(s *report.Sources) {
+			s.StuckLinks = n.links.Stuck
+			s.RemovedCallers = service.RemovedCallers
+		},
+		run: func(ctx context.Context) { n.links.WatchLostRegions(ctx) },
 	}
 }
 
 // linkGauges exports the state of the links. Each scrape sends requests to the other regions.
-func linkGauges(links *link.Links, service *link.Service) *gauges {
+func linkGauges(links *link.Links, service *link.Service, roster *peers.Peers) *gauges {
 	g := &gauges{}
 	var (
 		up  = g.add("parley_link_up", "1 if the other region responds, else 0.", "to")
@@ -53,6 +57,10 @@ func linkGauges(links *link.Links, service *link.Service) *gauges {
 
 		relayed := service.Tunnels()
 		for _, l := range links.Statuses(ctx) {
+			if roster.IsRetired(l.Region) {
+				continue // it may stop without an alert
+			}
+
 			emit(tunnels, float64(relayed[l.Region]), l.Region)
 			emit(detour, boolValue(l.Via != ""), l.Region, l.Via)
 			emit(up, boolValue(l.Node != ""), l.Region)

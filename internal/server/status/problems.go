@@ -34,8 +34,14 @@ func (l *problemList) add(where, format string, args ...any) {
 // Problems returns the problems of a region, with their remedies: conflicts first, then the nodes, the commit log and
 // the links.
 func Problems(s *admin.Status) []Problem {
+	if s.IsRemoved { // nothing else would be worth fixing
+		return []Problem{ownRemoval(s)}
+	}
+
 	var l problemList
 	l.addConflicts(s)
+	l.addDrains(s)
+	l.addRemoved(s)
 	for _, n := range s.Nodes {
 		if isCopying(s, n.Name) {
 			n.Search = nil
@@ -307,18 +313,19 @@ func (l *problemList) addLinks(s *admin.Status) {
 
 // addHomes adds regions whose users are served elsewhere.
 func (l *problemList) addHomes(s *admin.Status) {
-	if s.ServedBy != "" {
+	if s.ServedBy != "" && !s.IsServedForDrain {
 		l.add(s.Name, "its users are served by %s until you run parley admin failover --back there", s.ServedBy)
 	}
-	if s.NewUsersHome != "" {
+	if s.NewUsersHome != "" && !slices.Contains(s.Retired, s.Name) {
 		l.add(s.Name, "its new users are assigned to %s until you run parley admin rehome --from %s --to %[2]s",
 			s.NewUsersHome, s.Name)
 	}
 
 	for _, f := range s.Failovers {
+		isDrained := slices.ContainsFunc(s.Drains, func(d admin.DrainStatus) bool { return d.Region == f.Region })
 		if f.Active && f.Held {
 			l.add(f.Region, "its users are served here until you run parley admin failover --back")
-		} else if f.Active {
+		} else if f.Active && !isDrained {
 			l.add(f.Region, "its users are served here because it is unreachable or has not caught up: "+
 				"start its nodes or repair the link")
 		}

@@ -227,6 +227,8 @@ func printStandby(w io.Writer, s *admin.Status) {
 		}
 		if f.Held {
 			at += ", held"
+		} else if f.ForDrain {
+			at += ", drained"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\n", f.Region, at, f.Since.Format(time.DateTime))
 	}

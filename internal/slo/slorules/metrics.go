@@ -23,7 +23,7 @@ const (
 // selects the events that stayed in their region.
 const homeSeries = "parley:home"
 
-// upSeries is 1 while a region has a ready node, and 0 while it has none.
+// upSeries is 1 while a region has a ready node, or its standby has one and serves its users. Otherwise it is 0.
 const upSeries = "parley:region_up"
 
 // failedProbesSeries is the share of a region's probes that have failed, as seen by the region that reaches it best.
@@ -77,8 +77,10 @@ func (w *writer) eventRates(o config.Objective) (events, bad string) {
 // regionUp returns the query for upSeries. A region that is gone has no metrics. It counts as down if it has been up
 // before, and until it is removed from the other regions' links.
 func (w *writer) regionUp() string {
-	return fmt.Sprintf("max by (region) (parley_ready)\nor\n(0 * (%s) and on (region) last_over_time(%s[%s]))",
-		w.regionGone(), upSeries, w.time(24*time.Hour))
+	const standby = `label_replace(parley_standby_serving * on (region, node) group_left max by (region, node) ` +
+		`(parley_ready) == 1, "region", "$1", "name", "(.+)")`
+	return fmt.Sprintf("max by (region) (parley_ready or %s)\nor\n(0 * (%s) and on (region) last_over_time(%s[%s]))",
+		standby, w.regionGone(), upSeries, w.time(24*time.Hour))
 }
 
 // failedProbes returns the query for failedProbesSeries. It leaves out a region that has lost its link to the target,

@@ -3,6 +3,7 @@ package slorules
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -18,6 +19,27 @@ type nodeAlert struct {
 	after          time.Duration // how long the condition must hold; longer than a restart if a restart causes it too
 	summary        string
 	description    string
+	// drainedIn has the labels that name the regions whose drain makes the alert expected, separated by spaces.
+	drainedIn string
+}
+
+// query returns the condition of the alert, apart from drains.
+func (a nodeAlert) query() string {
+	if a.drainedIn == "" {
+		return a.expr
+	}
+
+	query := "(" + a.expr + ")"
+	for label := range strings.FieldsSeq(a.drainedIn) {
+		query += fmt.Sprintf("\nunless on (%s) %s", label, drained(label))
+	}
+	return query
+}
+
+// drained returns a query for the drained regions, with their names in a label. All nodes must agree, so that a region
+// that has missed the end of its drain can't mute its own alerts.
+func drained(label string) string {
+	return fmt.Sprintf(`min by (%s) (label_replace(parley_region_drained, %[1]q, "$1", "name", "(.+)")) == 1`, label)
 }
 
 // nodeAlerts returns the alerts for the metrics that nodes export about themselves and about each other.
@@ -34,7 +56,7 @@ func (w *writer) nodes(severity string) []rule {
 			if a.after > 0 {
 				after = w.time(a.after)
 			}
-			all = append(all, alert(a.name, a.severity, a.expr, after, a.summary, a.description))
+			all = append(all, alert(a.name, a.severity, a.query(), after, a.summary, a.description))
 		}
 	}
 	return all
@@ -73,6 +95,7 @@ or
 		{
 			name:        "ParleyNodeNotReady",
 			severity:    page,
+			drainedIn:   "region",
 			expr:        "parley_ready == 0",
 			after:       time.Minute,
 			summary:     "{{ $labels.node }} is not ready and is not serving clients",
@@ -81,6 +104,7 @@ or
 		{
 			name:        "ParleyNodeGone",
 			severity:    page,
+			drainedIn:   "region",
 			expr:        gone,
 			after:       2 * time.Minute,
 			summary:     "{{ $labels.node }} in {{ $labels.region }} is not responding",
@@ -89,6 +113,7 @@ or
 		{
 			name:        "ParleyRegionGone",
 			severity:    page,
+			drainedIn:   "region",
 			expr:        w.regionGone(),
 			after:       30 * time.Second,
 			summary:     "No node in {{ $labels.region }} is responding",
@@ -103,17 +128,19 @@ or
 			description: "Check its network and its targets first.",
 		},
 		{
-			name:     "ParleyProbesFailing",
-			severity: page,
-			expr:     unreachable,
-			after:    time.Minute,
-			summary:  "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
+			name:      "ParleyProbesFailing",
+			severity:  page,
+			drainedIn: "region",
+			expr:      unreachable,
+			after:     time.Minute,
+			summary:   "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing",
 			description: "Its nodes are ready, but no other region can send a message through its client URL. " +
 				"Check its load balancer, DNS and certificate.",
 		},
 		{
 			name:        "ParleyNoLeader",
 			severity:    page,
+			drainedIn:   "region",
 			expr:        noLeader,
 			after:       30 * time.Second,
 			summary:     "Shard {{ $labels.shard }} in {{ $labels.region }} has no leader",
@@ -138,10 +165,11 @@ or
 				"Run parley status, and empty the nodes of one commit log.",
 		},
 		{
-			name:     "ParleyShardUnderReplicated",
-			severity: ticket,
-			expr:     underReplicated,
-			after:    10 * time.Minute,
+			name:      "ParleyShardUnderReplicated",
+			severity:  ticket,
+			drainedIn: "region",
+			expr:      underReplicated,
+			after:     10 * time.Minute,
 			summary: "Shard {{ $labels.shard }} in {{ $labels.region }} is under-replicated: " +
 				"{{ $value }} replicas are up",
 			description: "It has fewer than log.replicas, so it tolerates fewer failures. " +
@@ -150,14 +178,16 @@ or
 		{
 			name:        "ParleyVoterBehind",
 			severity:    ticket,
+			drainedIn:   "region",
 			expr:        behind,
 			after:       3 * time.Minute,
 			summary:     "{{ $labels.node }} is minutes behind on shard {{ $labels.shard }}",
 			description: "If another voter fails, the shard may have to wait for this one to catch up.",
 		},
 		{
-			name:     "ParleyFeedSilent",
-			severity: page,
+			name:      "ParleyFeedSilent",
+			severity:  page,
+			drainedIn: "region",
 			expr: "parley_feed_silent_seconds > 5 " +
 				"and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0",
 			after:       30 * time.Second,
@@ -167,6 +197,7 @@ or
 		{
 			name:        "ParleyLinkDown",
 			severity:    page,
+			drainedIn:   "region to",
 			expr:        "max by (region, to) (parley_link_up) == 0",
 			after:       time.Minute,
 			summary:     "{{ $labels.region }} cannot reach {{ $labels.to }}",
@@ -175,6 +206,7 @@ or
 		{
 			name:        "ParleyLinkDetour",
 			severity:    ticket,
+			drainedIn:   "region to",
 			expr:        "max by (region, to) (parley_link_detour) == 1",
 			after:       5 * time.Minute,
 			summary:     "{{ $labels.region }} can only reach {{ $labels.to }} through a detour",
@@ -183,10 +215,19 @@ or
 		{
 			name:        "ParleyLinkBehind",
 			severity:    ticket,
+			drainedIn:   "region to",
 			expr:        "min by (region, to) (parley_link_lag_rows) > 1000",
 			after:       5 * time.Minute,
 			summary:     "{{ $labels.region }} is {{ $value }} rows behind {{ $labels.to }}",
 			description: "Replication is not keeping up with the other region's commit log.",
+		},
+		{
+			name:        "ParleyRegionDrained",
+			severity:    ticket,
+			expr:        drained("region"),
+			after:       24 * time.Hour,
+			summary:     "{{ $labels.region }} has been drained for a day",
+			description: "Its alerts are muted, and homes don't follow users. Run parley status to see who drained it.",
 		},
 		{
 			name:     "ParleyOverloaded",
@@ -484,7 +525,8 @@ func (w *writer) jobs() []nodeAlert {
     and on (region) ALERTS{alertname="ParleyStoreBehind", alertstate="firing"})
 )
 unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
-unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}`, w.time(baseWindow))
+unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}
+unless on () (parley_link_up == 0 and on (to) %s)`, w.time(baseWindow), drained("to"))
 
 	return []nodeAlert{{
 		name:     "ParleyJobFailing",

@@ -147,6 +147,44 @@ tests:
         eval_time: 5m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleyRegionGone", alertstate="firing", severity="page", region="eu-west"}', value: 1 } ]
 
+  - name: a drained region stops while its standby serves its users
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x40' }
+      - { series: 'up{job="chat", instance="a"}', values: '1x4 0x35' }
+      - { series: 'parley_ready{job="chat", instance="a", region="ap-south", node="ap-south-1"}', values: '1x4 stale' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="ap-south"}', values: '1x4 0x35' }
+      - { series: 'parley_region_drained{region="us-east", node="us-east-1", name="ap-south"}', values: '0 1x39' }
+      - { series: 'parley_standby_serving{region="us-east", node="us-east-1", name="ap-south"}', values: '0x2 1x37' }
+    promql_expr_test:
+      - expr: count_over_time(ALERTS[20m])
+        eval_time: 20m
+        exp_samples: []
+
+  - name: a drained region stops without a standby
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x40' }
+      - { series: 'parley_ready{region="ap-south", node="ap-south-1"}', values: '1x4 stale' }
+      - { series: 'parley_link_up{region="us-east", node="us-east-1", to="ap-south"}', values: '1x4 0x35' }
+      - { series: 'parley_region_drained{region="us-east", node="us-east-1", name="ap-south"}', values: '1x40' }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", severity="page"})
+        eval_time: 10m
+        exp_samples: [ { labels: '{alertname="ParleyBudgetBurnsFast"}', value: 1 } ]
+
+  - name: a region that has missed the end of its drain mutes nothing
+    interval: 30s
+    input_series:
+      - { series: 'parley_ready{region="us-east", node="us-east-1"}', values: '1x20' }
+      - { series: 'parley_ready{region="ap-south", node="ap-south-1"}', values: '0x20' }
+      - { series: 'parley_region_drained{region="us-east", node="us-east-1", name="ap-south"}', values: '0x20' }
+      - { series: 'parley_region_drained{region="ap-south", node="ap-south-1", name="ap-south"}', values: '1x20' }
+    promql_expr_test:
+      - expr: count by (region) (ALERTS{alertname="ParleyNodeNotReady", alertstate="firing"})
+        eval_time: 5m
+        exp_samples: [ { labels: '{region="ap-south"}', value: 1 } ]
+
   - name: the only region vanishes from the targets
     interval: 30s
     input_series:
