@@ -203,7 +203,8 @@ func (r *run) isFailedOverLocked(s *session) bool {
 
 	since := r.faults.lostSince[home]
 	mayHaveMoved := len(r.declared(homeRegion, s.Name)) > 0
-	return !since.IsZero() && time.Since(since) >= noticeTime && !r.faults.held[home] && !mayHaveMoved
+	isByOperator := r.faults.held[home] || r.faults.drained[home]
+	return !since.IsZero() && time.Since(since) >= noticeTime && !isByOperator && !mayHaveMoved
 }
 
 // ownEvents returns the parts of cursors that a region has written.

@@ -37,9 +37,9 @@
 //     unless they were readmitted.
 //   - stays-in-zone: No region outside the zone stores a pinned room's name, topic, messages, files or reports.
 //   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
-//   - moves-are-invisible: A move, a failover or the planned removal of a region changes nothing that a user sees,
-//     including unread counts, threads, activity, search and files. A standby hands users back only once their home has
-//     caught up.
+//   - moves-are-invisible: A move, a failover, a drain or the planned removal of a region changes nothing that a user
+//     sees, including unread counts, threads, activity, search and files. A standby hands users back only once their
+//     home has caught up.
 //   - homes-follow-users: A home notices a user who has connected through only one other region for a period. Nobody
 //     would move after a short trip, with a device at home, during an outage, while exempt, or to a region without
 //     their standby. A user can return early, but only once, and only a return leaves a zone.

@@ -52,6 +52,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawStalls(seed)
 	d.drawDatabaseLayout(seed)
 	d.drawGrace(seed)
+	d.drawDrains(seed)
 	return d.s
 }
 

@@ -19,6 +19,7 @@ type faults struct {
 	snapshots     map[string]snapshot               // each region's latest snapshot
 	isNarrow      bool                              // some links have limited bandwidth
 	held          map[string]bool                   // the regions whose failover an operator has touched
+	drained       map[string]bool                   // the regions that an operator may have drained
 	evacuated     map[string]bool                   // the regions that may send their new users elsewhere
 	interruption  *interruption                     // for the next step; may be nil
 	hasFailedOver bool                              // a standby was made to serve users
@@ -52,9 +53,13 @@ func newFaults() faults {
 		snapshots: make(map[string]snapshot),
 		lostSince: make(map[string]time.Time),
 		held:      make(map[string]bool),
+		drained:   make(map[string]bool),
 		evacuated: make(map[string]bool),
 	}
 }
+
+// mayKeepFailovers reports whether an operator may have made a standby serve the users of a healthy region.
+func (f *faults) mayKeepFailovers() bool { return len(f.held)+len(f.drained) > 0 }
 
 var faultVerbs = []verb{
 	{"cut", topicNetwork, 1, byNobody, args(argRegion, argRegion), func(c *call) error {
@@ -219,14 +224,15 @@ func (r *run) repair() {
 	}
 }
 
-// repairAll is like repair, but also reverts operators' failovers and evacuations.
+// repairAll is like repair, but also reverts operators' failovers, drains and evacuations.
 func (r *run) repairAll() {
 	r.repair()
-	if len(r.faults.held) > 0 {
+	if r.faults.mayKeepFailovers() {
 		r.current.topic = topicHomes // the step ends failovers
 		r.prepareSessions()
 	}
 
+	r.undoDrains()
 	for _, region := range r.scenario.Regions {
 		if r.faults.held[region] {
 			r.world.WaitUntil(region+" has its users back", func(ctx context.Context) error {

@@ -49,7 +49,7 @@ func (r *run) checkObservations() error {
 
 // servesForOthers reports whether a region may be serving another region's users as their standby.
 func (r *run) servesForOthers(region *worldtest.Region) bool {
-	if len(r.faults.held) == 0 {
+	if !r.faults.mayKeepFailovers() {
 		return false // settle has waited for any other failover to end
 	}
 	s, err := region.Admin().Status(r.t.Context())
@@ -243,8 +243,9 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 	}
 
 	for _, f := range s.Failovers {
-		if f.Active && !f.Held {
-			return fmt.Errorf("it still serves the users of %s", f.Region)
+		isDrained := r.faults.drained[f.Region] && !r.faults.drained[region.Name]
+		if f.Active != isDrained && !f.Held {
+			return fmt.Errorf("whether it serves the users of %s has yet to change from %v", f.Region, f.Active)
 		}
 	}
 

@@ -90,7 +90,7 @@ func (c *call) compareAfterRemoval(before *screens, request admin.RemovalRequest
 // removeLost destroys a region with its file storage, without waiting for the others to read its log. The removal must
 // be invisible to users only if they go to a standby that has all their data.
 func (c *call) removeLost(request admin.RemovalRequest) {
-	if len(c.faults.held)+len(c.faults.evacuated) > 0 {
+	if c.faults.mayKeepFailovers() || len(c.faults.evacuated) > 0 {
 		c.repairAll()
 	}
 

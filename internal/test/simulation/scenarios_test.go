@@ -116,6 +116,7 @@ var verbsWithoutFacts = map[string]string{
 	"resume":         "likewise",
 	"disconnect":     "must change nothing that outlasts the next connection",
 	"failover":       "must change nothing that a user sees, so their screens are compared",
+	"drain":          "likewise, and it checks itself what the regions know",
 	"first-password": "only tries a password, and checks the outcome itself",
 	"take-name":      "can have any outcome but two holders of a name, which checkNames looks for",
 	"travel":         "checks for itself whether its user would move",
@@ -177,7 +178,7 @@ func TestEveryCommandIsDrawnOrExcluded(t *testing.T) {
 		assert.True(t, result.Acknowledged[name], "%s has no successful step with the verb %s", everyRequest, name)
 	}
 	requireFacts(t, result)
-	assert.Equal(t, 5, result.Comparisons, "each move and failover is compared")
+	assert.Equal(t, 7, result.Comparisons, "each move, failover and drain is compared")
 	assert.True(t, result.Stakes[stakePinned], "the search of the disks can find a room")
 	for _, stake := range []Stake{stakeData, stakeDownload, stakeFullQueue} {
 		assert.True(t, result.Stakes[stake], stake)

@@ -68,7 +68,7 @@ func travel(c *call) error {
 	defer j.leave()
 	c.ctx, c.users = ctx, append(c.users, User{Name: c.actor(), Home: j.home})
 
-	if c.settle() == nil && len(c.faults.evacuated)+len(c.faults.held) == 0 {
+	if c.settle() == nil && len(c.faults.evacuated) == 0 && !c.faults.mayKeepFailovers() {
 		for waited := time.Duration(0); !j.isCalm && waited < maxPause; waited += 2 * travelDay {
 			c.wait(2 * travelDay)
 			j.isCalm = true

@@ -52,7 +52,7 @@ const (
 // verbs lists all verbs.
 var verbs = slices.Concat(
 	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs,
-	databaseVerbs, stallVerbs, scriptedVerbs)
+	databaseVerbs, stallVerbs, drainVerbs, scriptedVerbs)
 
 func findVerb(name string) *verb {
 	if i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); i >= 0 {
