@@ -54,6 +54,7 @@ Faults, most of which last for --outage:
   slow, flap     a link has a delay of 1 s each way, or fails every other second
   narrow         a link carries only 32 kbit/s
   isolate        a region cannot reach any other
+  drain          a region is drained, stopped, started and put back into service
 
 Faults marked * require root on Linux, ip and nft; power also requires loop devices and mkfs.ext4.
 The drill then runs in its own network and mount namespaces. Without --faults, it skips the faults

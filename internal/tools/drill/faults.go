@@ -200,6 +200,7 @@ var faults = []fault{
 			return each(w.wan.Reset)
 		}),
 	},
+	{name: "drain", needs: twoRegions, choose: anyRegion, cause: onRegion(drainRegion)},
 }
 
 // narrowLink leaves a link less bandwidth than the users' messages need.

@@ -88,8 +88,13 @@ func (n *node) kill() { n.end(syscall.SIGKILL) }
 
 // end sends a signal that ends the node, and waits for its end.
 func (n *node) end(s syscall.Signal) {
+	n.signal(s)
+	n.wait()
+}
+
+// wait waits for the end of a node that has had such a signal.
+func (n *node) wait() {
 	if n.process != nil {
-		n.signal(s)
 		_ = n.process.Wait() // the error is the signal
 		_ = n.log.Close()    // it is read by people only
 		n.process = nil
