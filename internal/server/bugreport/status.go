@@ -32,6 +32,8 @@ var statusFields = map[string]rule{
 	"nodes.link_loss.to":                 keep,
 	"nodes.stuck_links.key":              keep,
 	"nodes.stuck_links":                  keepPhrases,
+	"nodes.failing_probes.key":           keep,
+	"nodes.failing_probes":               keepPhrases,
 	"nodes.why":                          keepPhrases,
 	"nodes.disk.damage":                  keepPhrases,
 	"nodes.search.why":                   keepPhrases,

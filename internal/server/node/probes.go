@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 
+	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/internal/slo/probe"
@@ -28,6 +29,7 @@ func probesPart(n *Node) part {
 			monitor.SetSettings(n.probeSettings(n.cfg, n.loaded))
 			return nil
 		},
+		status: func(s *report.Sources) { s.FailingProbes = monitor.Failing },
 		run: func(ctx context.Context) {
 			shard.LeadershipFunc(n.cluster.WaitLeadership).RunWhileLeader(ctx, 0, monitor.Run)
 		},

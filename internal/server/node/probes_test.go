@@ -83,5 +83,10 @@ func TestRegionsProbeEachOtherAndSayWhyNot(t *testing.T) {
 	if slowtest.Enabled("check-slo") { // a probe retries for 5 s before it fails
 		target.http.stopAcceptingClients() // its commit log and its links still work
 		waitFor("a failed probe", func(a slo.Aggregate) bool { return a.Bad > 0 })
+		require.EventuallyWithT(t, func(c *assert.CollectT) {
+			s, err := api.Status(t.Context())
+			require.NoError(c, err)
+			require.Contains(c, s.Nodes[0].FailingProbes, "target")
+		}, time.Minute, 100*time.Millisecond)
 	}
 }

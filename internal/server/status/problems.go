@@ -64,6 +64,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addOutsideZone(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
+	l.addFailingProbes(s)
 	l.addBackfill(s)
 	l.addConfiguration(s)
 	l.addHomes(s)

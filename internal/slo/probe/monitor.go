@@ -72,6 +72,8 @@ type Monitor struct {
 	mu     sync.Mutex
 	kinds  map[string]string // by region: the kind of its latest probe
 	logged map[string]string // the same, if that was logged as unsuccessful
+
+	streaks streaks
 }
 
 // NewMonitor returns a Monitor. SetSettings must precede Run.
@@ -99,6 +101,7 @@ func (m *Monitor) Run(ctx context.Context) {
 	m.kinds = kinds
 	m.mu.Unlock()
 
+	defer m.streaks.reset()   // after the last round
 	var rounds sync.WaitGroup // they overlap if the interval is shorter than the timeout
 	defer rounds.Wait()
 	for previous := (time.Time{}); ; {
@@ -108,7 +111,9 @@ func (m *Monitor) Run(ctx context.Context) {
 			return
 		}
 
-		if s := m.settings.Load(); s.Every > 0 && !start.Equal(previous) { // a timer can be early by the wall clock
+		if s := m.settings.Load(); s.Every == 0 {
+			m.streaks.reset()
+		} else if !start.Equal(previous) { // a timer can be early by the wall clock
 			rounds.Go(func() { m.probeAll(ctx, s, start) })
 		}
 		previous = start
@@ -156,6 +161,7 @@ func (m *Monitor) probeAll(ctx context.Context, s *Settings, start time.Time) {
 		return // this node has stopped probing, or was suspended
 	}
 
+	m.streaks.keepOnly(targets)
 	for region, target := range m.cfg.Targets() {
 		if o := outcomes[region]; o != nil {
 			m.record(start, o, m.kindOf(o, target, outcomes))
@@ -172,17 +178,19 @@ var (
 func (m *Monitor) probe(ctx context.Context, s *Settings, o *outcome, conv event.Conv) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
+	var previous error
 	for {
 		err := errNoURL
 		if url := m.cfg.Targets()[o.region].URL; url != "" { // it changes if the region's nodes have their own
 			err = m.exchange(ctx, s, o.region, url, conv)
 		}
 		if err != nil && ctx.Err() != nil {
-			return errTimeout
+			return cmp.Or(previous, errTimeout) // the deadline has only cut a retry short
 		}
 		if err == nil || skipKind(err) != "" || !o.wasProbed() || !retry.Sleep(ctx, retryDelay) {
 			return err
 		}
+		previous = err
 	}
 }
 
@@ -234,6 +242,7 @@ func (m *Monitor) record(start time.Time, o *outcome, kind string) {
 	}
 	m.cfg.Record.AddProbe(start, o.region, kind, o.elapsed)
 	m.metrics.add(o.region, kind, o.elapsed)
+	m.streaks.add(start, o, kind)
 
 	m.mu.Lock()
 	if o.err == nil || kind != o.previous { // a slow failure must not undo what a later round has found
