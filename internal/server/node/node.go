@@ -121,6 +121,7 @@ type Node struct {
 	inUse      atomic.Pointer[config.Config]     // cfg, with the changes that reloads have applied
 	shared     atomic.Pointer[map[string]string] // inUse.Shared(), which every status needs
 	gossipKeys atomic.Pointer[[][]byte]          // in use; change with a reload
+	pending    atomic.Pointer[[]string]          // the reloaded settings that need a restart
 
 	loadNext      func() (*config.Config, error) // may be nil
 	restartChecks singleflight.Group

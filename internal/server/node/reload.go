@@ -108,7 +108,8 @@ func (r *reloader) reload() {
 	r.finish(attempt, changed)
 }
 
-// finish logs which of the changed settings were applied, and records the digests of their files.
+// finish logs which of the changed settings were applied, and records the digests of their files. It keeps the
+// others for parley status.
 func (r *reloader) finish(attempt *reload, changed []string) {
 	var applied, postponed []string
 	for _, key := range changed {
@@ -124,6 +125,10 @@ func (r *reloader) finish(attempt *reload, changed []string) {
 		}
 	}
 
+	if r.isStarted {
+		r.node.pending.Store(&postponed)
+	}
+
 	r.log.Info("configuration reloaded", "changed", applied)
 	switch {
 	case len(postponed) == 0:
@@ -132,4 +137,12 @@ func (r *reloader) finish(attempt *reload, changed []string) {
 	default:
 		r.log.Info("other changed settings must wait until the node has started", "settings", postponed)
 	}
+}
+
+// pendingSettings returns the settings that differed from those in use at the latest reload, and need a restart.
+func (n *Node) pendingSettings() []string {
+	if keys := n.pending.Load(); keys != nil {
+		return *keys
+	}
+	return nil
 }

@@ -31,6 +31,7 @@ func (n *Node) publishStatus() {
 	sources := n.coreStatus(n.cluster)
 	sources.RestartProblem = n.checkRestart
 	sources.Settings = n.sharedSettings
+	sources.PendingSettings = n.pendingSettings
 	for _, p := range n.parts {
 		if p.status != nil {
 			p.status(&sources)

@@ -67,6 +67,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addFailingProbes(s)
 	l.addBackfill(s)
 	l.addConfiguration(s)
+	l.addPendingSettings(s)
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)
 	l.addUpgrade(s)
