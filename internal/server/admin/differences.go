@@ -6,8 +6,12 @@ import (
 	"maps"
 	"slices"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/version"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/fanout"
 )
@@ -18,16 +22,17 @@ var settingsCall = regioncall.Declare(calls, "settings", (*Backend).regionSettin
 type regionSettings struct {
 	Links    []string          `json:"links"`
 	Settings map[string]string `json:"settings"`
+	Version  string            `json:"version"` // of its binary; "" from release 1.2.0 and earlier
 }
 
 func (b *Backend) regionSettings(context.Context, struct{}) (regionSettings, error) {
 	settings := b.Settings()
 	maps.DeleteFunc(settings, func(key, _ string) bool { return config.ScopeOf(key) < config.NodesAndStandby })
-	return regionSettings{Links: b.Links.Names(), Settings: settings}, nil
+	return regionSettings{Links: b.Links.Names(), Settings: settings, Version: version.String()}, nil
 }
 
-// askForSettings returns the settings of the regions that respond, and whose release reports them. It skips congested
-// links, which would hold up the whole status.
+// askForSettings returns the settings of the regions that respond. It skips congested links, which would hold up the
+// whole status.
 func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings {
 	ask := func(ctx context.Context, region string) (regionSettings, error) {
 		return settingsCall.In(ctx, b, region, struct{}{})
@@ -35,11 +40,20 @@ func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings 
 
 	all := make(map[string]regionSettings)
 	for _, a := range fanout.Each(ctx, StatusTimeout, slices.DeleteFunc(b.Links.Names(), b.Links.IsCongested), ask) {
-		if a.Err == nil {
+		switch {
+		case a.Err == nil:
 			all[a.From] = a.Value
+		case status.Code(a.Err) == codes.Unimplemented: // an earlier release, which is assumed to link this region
+			all[a.From] = regionSettings{Links: []string{b.RegionName}}
 		}
 	}
 	return all
+}
+
+// setVersion records the version in a region's settings, and compares it with this node's.
+func (l *LinkStatus) setVersion(theirs string) {
+	l.Version = theirs
+	l.IsOlder = theirs == "" || version.IsOlder(theirs, version.String())
 }
 
 // Difference is a setting that should agree, but doesn't.

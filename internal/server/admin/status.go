@@ -79,6 +79,12 @@ type LinkStatus struct {
 	LossPercent float64 `json:"loss_percent,omitempty"`
 	LacksBBR    bool    `json:"lacks_bbr,omitempty"`
 
+	// Version is that of a node's binary there; "" if unknown. IsOlder means that it precedes this node's.
+	Version string `json:"version,omitempty"`
+	IsOlder bool   `json:"older,omitempty"`
+	// EntryVersion is what that region's commit log writes, as last known; 0 if unknown.
+	EntryVersion uint32 `json:"entry_version,omitempty"`
+
 	// HasSendHook says whether Node has a send hook. It is nil if that is unknown, as with an earlier version.
 	HasSendHook *bool `json:"has_send_hook,omitempty"`
 	// OneSided means that a node of that region doesn't link this one.
@@ -150,6 +156,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 		s.Links[i].NotProbed = slo.SkipReason(probes[l.Region])
 		if theirs, isKnown := settings[l.Region]; isKnown {
 			s.Links[i].Settings = theirs.Settings
+			s.Links[i].setVersion(theirs.Version)
 			s.Links[i].OneSided = !slices.Contains(theirs.Links, b.RegionName)
 		}
 		if why := s.StuckLink(l.Region); why != "" && !l.IsDown() {
@@ -210,6 +217,7 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 		s.LossPercent = l.LossPercent
 		s.LacksBBR = l.LacksBBR
 		s.HasSendHook = l.HasSendHook
+		s.EntryVersion = b.Links.Info(l.Region).Version
 		s.RoundTripMS = float64(l.RoundTrip.Microseconds()) / 1000
 		if l.Err != nil {
 			s.Why = l.Err.Error()

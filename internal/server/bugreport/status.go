@@ -85,6 +85,7 @@ var statusFields = map[string]rule{
 	"links.region":                       keep,
 	"links.node":                         keep,
 	"links.via":                          keep,
+	"links.version":                      keep,
 	"links.why":                          keepPhrases,
 	"links.not_probed":                   keepPhrases,
 	"links.url":                          keepOrigin,

@@ -71,6 +71,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)
 	l.addUpgrade(s)
+	l.addOlderRegions(s)
 
 	return l
 }

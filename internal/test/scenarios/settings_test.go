@@ -62,3 +62,16 @@ func TestStatusNamesAForgottenDatabaseOrMigration(t *testing.T) {
 		d.home.waitForProblem("store.url is not set, but the region's older messages are in a database")
 	})
 }
+
+func TestStatusNamesARegionThatHasYetToFinalize(t *testing.T) {
+	cfg := twoRegions
+	cfg.EntryVersions = map[string]uint32{"bb": 9}
+	run(t, cfg, func(t *testing.T, w *world) {
+		w.aa.waitForProblem("bb uses entry version 9 while aa uses")
+		require.NoError(t, status.CheckGate(w.aa.status()))
+
+		w.bb.finalize()
+		w.aa.waitForProblem("")
+		require.NotEmpty(t, w.aa.status().Links[0].Version)
+	})
+}

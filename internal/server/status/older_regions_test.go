@@ -1,0 +1,34 @@
+package status
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/parley-chat/parley/cluster/report"
+	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/region/commitlog"
+)
+
+func TestOnlyARegionThatIsBehindIsListedAsOlder(t *testing.T) {
+	for name, c := range map[string]struct {
+		link admin.LinkStatus
+		want string
+	}{
+		"the same":       {admin.LinkStatus{Version: "v1.3.0", EntryVersion: 10}, `^\[\]$`},
+		"newer":          {admin.LinkStatus{Version: "v1.4.0", EntryVersion: 11}, `^\[\]$`},
+		"unknown":        {admin.LinkStatus{}, `^\[\]$`},
+		"down":           {admin.LinkStatus{Why: "no response", EntryVersion: 9}, `^\[\]$`},
+		"an older build": {admin.LinkStatus{Version: "v1.2.1", IsOlder: true}, `v1.2.1.*upgrade its nodes`},
+		"too old to say": {admin.LinkStatus{IsOlder: true, EntryVersion: 9}, `1.2.0 or earlier.*its nodes}]$`},
+		"not finalized":  {admin.LinkStatus{EntryVersion: 9}, `version 9 while aa uses 10.*finalize-upgrade there`},
+	} {
+		s := &admin.Status{Name: "aa", Links: []admin.LinkStatus{c.link}}
+		s.Shards = []report.Shard{{Format: &commitlog.Format{InUse: 10}}}
+
+		var l problemList
+		l.addOlderRegions(s)
+		require.Regexp(t, c.want, fmt.Sprint(l), name)
+	}
+}
