@@ -28,6 +28,7 @@ var statusFields = map[string]rule{
 	"nodes.failed_notifications.key":     keep,
 	"nodes.certificates.setting":         keep,
 	"nodes.gossip_problems":              keep,
+	"nodes.uncovered_names":              keep,
 	"nodes.pending_settings":             keep,
 	"nodes.node_loss.to":                 keep,
 	"nodes.link_loss.to":                 keep,

@@ -87,7 +87,7 @@ func (f *configFiles) renewEdgeCertificate(c *config.Config) error {
 	if leaf, now := cert.Leaf, time.Now(); now.Before(leaf.NotBefore) || now.After(leaf.NotAfter) {
 		return fmt.Errorf("%s is valid only from %v to %v", file, leaf.NotBefore, leaf.NotAfter)
 	}
-	f.edgeCertificate.Store(&cert)
+	f.replaceEdgeCertificate(&cert)
 	return nil
 }
 

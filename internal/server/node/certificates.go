@@ -2,6 +2,7 @@ package node
 
 import (
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net"
@@ -69,7 +70,7 @@ func (n *Node) startACME(l net.Listener) (err error) {
 // open.
 func (f *configFiles) reloadCertificates(r *reload) {
 	if next := r.loaded.edgeCertificate.Load(); next != nil && f.edgeCertificate.Load() != nil {
-		f.edgeCertificate.Store(next)
+		f.replaceEdgeCertificate(next)
 		r.inUse.Edge.TLS = r.next.Edge.TLS
 		r.claim("edge.tls.")
 	}
@@ -78,6 +79,20 @@ func (f *configFiles) reloadCertificates(r *reload) {
 		r.inUse.Peer.TLS = r.next.Peer.TLS
 		r.claim("peer.tls.")
 	}
+}
+
+// replaceEdgeCertificate serves another certificate instead of the one from edge.tls.cert_file.
+func (f *configFiles) replaceEdgeCertificate(next *tls.Certificate) {
+	old := f.edgeCertificate.Swap(next)
+	f.edgeNames.recordReplaced(old.Leaf)
+}
+
+// edgeLeaf returns the certificate for clients, or nil if there is none.
+func (f *configFiles) edgeLeaf() *x509.Certificate {
+	if cert := f.edgeCertificate.Load(); cert != nil {
+		return cert.Leaf
+	}
+	return f.acme.Certificate()
 }
 
 func (f *configFiles) hasEdgeTLS() bool { return f.edgeCertificate.Load() != nil || f.acme != nil }
@@ -104,9 +119,7 @@ func (f *configFiles) certificateValidities() map[string]transport.Validity {
 			all[report.PeerAuthority] = authority
 		}
 	}
-	if cert := f.edgeCertificate.Load(); cert != nil {
-		all["edge"] = transport.ValidityOf(cert.Leaf)
-	} else if cert := f.acme.Certificate(); cert != nil {
+	if cert := f.edgeLeaf(); cert != nil {
 		all["edge"] = transport.ValidityOf(cert)
 	}
 	return all

@@ -48,6 +48,7 @@ type configFiles struct {
 	lostKeys       []keyring.ID
 
 	edgeCertificate atomic.Pointer[tls.Certificate] // nil without edge.tls.cert_file
+	edgeNames       edgeNames                       // empty in a reload
 	acmeRoots       *x509.CertPool                  // nil for the system's
 	acme            *acme.Manager                   // nil without edge.tls.acme, and in a reload
 	digests         map[string][sha256.Size]byte    // of the files, by the setting that names them

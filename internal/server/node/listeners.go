@@ -77,7 +77,8 @@ func (n *Node) listen(ctx context.Context) error {
 
 	l.Edge = proxied
 	if n.loaded.hasEdgeTLS() {
-		l.Edge = h2.NewListener(edge.BelowTLS(l.Edge), n.loaded.edgeTLS(), headerTimeout)
+		settings := n.loaded.edgeNames.watch(n.loaded.edgeTLS(), n.now)
+		l.Edge = h2.NewListener(edge.BelowTLS(l.Edge), settings, headerTimeout)
 	}
 	return nil
 }

@@ -32,6 +32,7 @@ func (n *Node) publishStatus() {
 	sources.RestartProblem = n.checkRestart
 	sources.Settings = n.sharedSettings
 	sources.PendingSettings = n.pendingSettings
+	sources.UncoveredNames = n.uncoveredNames
 	for _, p := range n.parts {
 		if p.status != nil {
 			p.status(&sources)
@@ -57,6 +58,7 @@ func (n *Node) sharedSettings() map[string]string { return maps.Clone(*n.shared.
 func (n *Node) setInUse(c *config.Config) {
 	n.inUse.Store(c)
 	n.shared.Store(new(c.Shared()))
+	n.loaded.edgeNames.configure(c.Edge)
 }
 
 // coreStatus returns what a node reports before its parts have started.

@@ -50,6 +50,7 @@ func Problems(s *admin.Status) []Problem {
 	}
 
 	l.addNodeLoss(s)
+	l.addUncoveredNames(s)
 	for _, shard := range s.Shards {
 		l.addShard(s, shard)
 	}
