@@ -161,6 +161,9 @@ type Config struct {
 	// CheckDisk returns an error while this node's disk hangs. The node then sends its clients away, because any of
 	// their requests could get stuck. It must not block, and may be nil.
 	CheckDisk func() error
+	// CheckCertificate returns an error if clients that connect to a host would reject this node's certificate. Only
+	// /readyz?dns then fails. It must not block, and may be nil.
+	CheckCertificate func(host string) error
 	// IsIrreplaceable reports whether no other node or region can serve this node's users while its commit log is
 	// unavailable. The node then keeps its clients connected. It must not block. Nil means false.
 	IsIrreplaceable func() bool

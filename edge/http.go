@@ -83,11 +83,9 @@ func (s *Server) serveReadiness(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	if r.URL.Query().Has("dns") {
-		if err := s.checkDNS(r); err != nil {
-			writeStatus(w, http.StatusServiceUnavailable, err.Error())
-			return
-		}
+	if err := s.checkDNS(r); err != nil {
+		writeStatus(w, http.StatusServiceUnavailable, err.Error())
+		return
 	}
 
 	status := "ready"

@@ -59,7 +59,8 @@ func edgePart(n *Node) part {
 				Metrics:      n.metrics.labeled,
 				Logger:       n.log,
 
-				IsIrreplaceable: func() bool { return n.cfg.Standby == "" && n.cluster.IsOnlyVoter() },
+				CheckCertificate: n.checkEdgeCertificate,
+				IsIrreplaceable:  func() bool { return n.cfg.Standby == "" && n.cluster.IsOnlyVoter() },
 			})
 			return nil
 		},
