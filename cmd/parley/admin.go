@@ -100,6 +100,7 @@ func adminGroups(api *admin.Client) []commandGroup {
 			newRehome(api),
 			newRemoveRegion(api),
 			newRestart(api),
+			newTargets(api),
 			newVoters(api),
 			newWAN(api),
 		}},

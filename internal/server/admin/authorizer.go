@@ -61,7 +61,7 @@ func (a *Authorizer) SetRules(rules *Rules) { a.rules.Store(rules) }
 func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(nodeHeader, "1")
 	rules := a.rules.Load()
-	if r.URL.Path == "/metrics" { // Prometheus has no credential
+	if r.URL.Path == "/metrics" || r.URL.Path == TargetsPath { // Prometheus has no credential
 		if rules.mayBeRebound(r) {
 			a.reject(w, r, "", http.StatusForbidden, wrongHost)
 			return

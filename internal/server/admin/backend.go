@@ -53,6 +53,8 @@ type Backend struct {
 	LinkWarning func() string
 	// CheckGate returns an error unless a status allows the next restart.
 	CheckGate func(*Status) error
+	// IsRunning reports whether gossip lists a node of the region.
+	IsRunning func(node string) bool
 
 	pendingAudits chan *logpb.AuditEntry // nil before Start
 	report        *reportPage            // likewise; both ports share its cache
@@ -61,6 +63,7 @@ type Backend struct {
 
 	followSettings atomic.Pointer[FollowSettings]
 	health         healthCache
+	targets        targetsCache
 }
 
 // Start completes a Backend whose exported fields are set. It must precede Handler and ServeAdministrator.

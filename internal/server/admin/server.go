@@ -41,6 +41,8 @@ var routes = []route{
 	adoptDatabaseRoute,
 	dropReplicasRoute,
 	votersRoute,
+	listTargetsRoute,
+	removeTargetRoute,
 	partitionsRoute,
 	databaseRowsRoute,
 	placesRoute,
@@ -120,6 +122,7 @@ func isReadOnly(path string, body []byte) bool {
 func Handler(b *Backend, metrics http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", metrics)
+	mux.HandleFunc("GET "+TargetsPath, b.serveTargets)
 	mux.Handle("GET "+ReportPath, b.report)
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

@@ -40,7 +40,11 @@ func (b *Backend) voters(ctx context.Context, change VotersChange) (Voters, erro
 	case change.Add != "":
 		return b.Cluster.AddVoter(ctx, change.Add)
 	case change.Remove != "":
-		return b.Cluster.RemoveVoter(ctx, change.Remove)
+		voters, err := b.Cluster.RemoveVoter(ctx, change.Remove)
+		if err != nil {
+			return nil, err
+		}
+		return voters, b.unlistFormerVoter(ctx, change.Remove)
 	}
 	return b.Cluster.Voters(ctx)
 }

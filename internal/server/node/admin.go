@@ -68,6 +68,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Settings:         n.sharedSettings,
 		Problems:         problemsOf,
 		CheckGate:        status.CheckRestartable,
+		IsRunning:        n.isRunning,
 		Now:              n.cluster.Time,
 	}
 }

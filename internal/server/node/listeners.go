@@ -109,7 +109,8 @@ func (n *Node) startHTTP() {
 	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)
 	h.serve(n.listeners.Admin, h.authorizer, n.log)
 	if n.listeners.Metrics != nil {
-		h.serve(n.listeners.Metrics, withReadiness(n.metrics.listenerHandler(), &h.clients), n.log)
+		handler := withTargets(n.metrics.listenerHandler(), &h.admin)
+		h.serve(n.listeners.Metrics, withReadiness(handler, &h.clients), n.log)
 	}
 }
 

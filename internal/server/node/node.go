@@ -150,6 +150,8 @@ type Node struct {
 	issuer     *signin.Issuer         // nil without single sign-on; changes with a reload
 	signInPage atomic.Pointer[string] // changes with a reload
 
+	stopListing context.CancelFunc // ends the job of targetsPart; nil before that has started
+
 	startedSearch atomic.Pointer[search.Indexes] // search, for goroutines that began before it started
 	checkedRegion atomic.Pointer[region.Region]  // region, for the peer port, once rollbackPart has started
 }

@@ -46,6 +46,7 @@ var parts = []func(*Node) part{
 	retentionPart,
 	probesPart,
 	followPart,
+	targetsPart,
 }
 
 // part is a feature of a node. All hooks are optional, so a feature that is turned off is the zero part. State that no

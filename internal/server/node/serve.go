@@ -128,6 +128,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 				return context.Cause(ctx)
 			}
 			log.Info("node stopping: sending its clients to other nodes", "reason", context.Cause(ctx))
+			n.Retire()
 			return nil
 		}
 	}

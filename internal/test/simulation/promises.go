@@ -23,6 +23,7 @@ func (r *run) checkPromises() {
 	}
 	r.checkDrops()
 	r.reportLasting(r.checkStatus)
+	r.reportLasting(r.checkTargets)
 	r.checkZone() // the observations have downloaded files
 	r.checkDeliveries(r.authority())
 	r.checkReceivedContent()

@@ -122,6 +122,9 @@ func closeNodes(nodes []*Node, isCrash bool) error {
 		n.running = nil
 		closing.Go(func() error {
 			defer n.host.unplug() // as the end of a process does
+			if !isCrash {
+				running.Retire()
+			}
 			return running.Close()
 		})
 	}

@@ -23,6 +23,7 @@ const ACTIONS = {
   '/promote': 'Promote to administrator',
   '/reactivate': 'Reactivate user',
   '/remove-region': 'Remove region',
+  '/remove-target': 'Remove node from monitoring',
   '/reports': 'View reports',
   '/reports/resolve': 'Resolve report',
   '/reset-link': 'Create reset link',
