@@ -2,6 +2,7 @@ package slo
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -17,7 +18,9 @@ const (
 	KindOutage       = "outage"      // the region could not commit
 	KindRecovery     = "recovery"    // spans the time that a recovered commit log has no record of
 	KindUnreachable  = "unreachable" // probes of the region failed; reports derive it, so it is never stored
-	KindRemoval      = "removal"     // a planned removal has finished; the remaining regions record it
+	KindRemoval      = "removal"     // a region was removed; the remaining regions record it
+	KindRelisted     = "relisted"    // the roster lists a removed region again; it is sent with the removal, not stored
+	KindStandby      = "standby"     // Region serves the users of Peer. Reports show it apart from the faults
 	KindNodeDown     = "node down"
 	KindNodeHung     = "node hung"
 	KindNodeCutOff   = "node cut off"
@@ -47,7 +50,7 @@ type Incident struct {
 	Kind       string
 	Text       string // a description that needs no context, such as "link us-east to eu-west down"
 	Node       string // the node at fault, if there is one
-	Peer       string // for a link: the region from which it carries messages to Region
+	Peer       string // for a link: the region from which it carries messages to Region; also see KindStandby
 	Observer   string // the node that recorded the incident; "" in the records of released binaries
 	IsOngoing  bool   // it had not ended at End
 }
@@ -64,6 +67,8 @@ func (i Incident) Describe() string {
 		return "commit log of " + i.Region + " recovered"
 	case KindRemoval:
 		return "region " + i.Region + " removed"
+	case KindStandby:
+		return "standby " + i.Region + " serving the users of " + i.Peer
 	case KindNodeDown:
 		return "node " + i.Node + " down"
 	case KindNodeHung:
@@ -110,6 +115,35 @@ func NoLeader(region string, shard int) Incident {
 // Election returns the incident of a shard's new leader, which is not at fault.
 func Election(node string, shard int) Incident {
 	return Incident{Kind: KindElection, Text: fmt.Sprintf("node %s elected leader of shard %d", node, shard)}
+}
+
+// lostSuffix ends the text of a lost region's removal. It is stored, so it cannot be reworded.
+const lostSuffix = " as lost"
+
+// Removal returns the incident of a region's planned removal.
+func Removal(region string, at time.Time) Incident {
+	i := Incident{Start: at, End: at, Region: region, Kind: KindRemoval}
+	i.Text = i.Describe()
+	return i
+}
+
+// LostRemoval returns the incident of a lost region's removal.
+func LostRemoval(region string, at time.Time) Incident {
+	i := Removal(region, at)
+	i.Text += lostSuffix
+	return i
+}
+
+// Relisting returns the incident that says that a removal no longer applies. It has the removal's time.
+func Relisting(removal Incident) Incident {
+	removal.Kind = KindRelisted
+	removal.Text = "region " + removal.Region + " listed again"
+	return removal
+}
+
+// IsLostRemoval reports whether LostRemoval made the incident.
+func (i Incident) IsLostRemoval() bool {
+	return i.Kind == KindRemoval && strings.HasSuffix(i.Text, lostSuffix)
 }
 
 // PackIncident encodes an incident.

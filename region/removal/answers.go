@@ -117,7 +117,7 @@ func (r *Remover) recordRemoval(ctx context.Context, name string) error {
 			return fmt.Errorf("record the removal of %s: %w", name, err)
 		}
 	}
-	return nil
+	return r.recordIncident(ctx, slo.LostRemoval(name, time.Now()))
 }
 
 // backfill backfills those replicas of a page whose earlier events may depend on the region that is removed.
@@ -213,14 +213,14 @@ func (r *Remover) recordFinish(ctx context.Context, name string) error {
 	if err := r.own.Peers.RecordRemoval(ctx, name); err != nil {
 		return err
 	}
+	return r.recordIncident(ctx, slo.Removal(name, time.Now()))
+}
 
-	now := time.Now()
-	i := slo.Incident{Start: now, End: now, Region: name, Kind: slo.KindRemoval}
-	i.Text = i.Describe()
-
+// recordIncident adds a removal to this region's measurements, so that SLO reports know when the region's life ended.
+func (r *Remover) recordIncident(ctx context.Context, i slo.Incident) error {
 	m := &logpb.Measurements{By: r.own.Region, Incidents: []*logpb.Incident{slo.PackIncident(i)}}
 	if _, err := r.own.Shards[0].Execute(ctx, &logpb.Command{Measurements: m}); err != nil {
-		return fmt.Errorf("record the removal of %s: %w", name, err)
+		return fmt.Errorf("record the removal of %s: %w", i.Region, err)
 	}
 	return nil
 }
