@@ -12,8 +12,10 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
+	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // maxSentMinutes bounds the minutes in one message.
@@ -127,10 +129,36 @@ func readMeasurements(view commitlog.LeaderView, from, before int64, handle func
 		m.Incidents = append(m.Incidents, i)
 		return nil
 	})
-	if err != nil || len(m.GetMinutes())+len(m.GetIncidents()) == 0 {
+	if err != nil {
+		return err
+	}
+	if len(m.GetMinutes())+len(m.GetIncidents()) == 0 {
+		return nil
+	}
+
+	if err := addRelistings(view, m); err != nil {
 		return err
 	}
 	return handle(m)
+}
+
+// addRelistings adds an incident for each removal in m whose region exists again. Otherwise a report would take that
+// region's next outage for its removal.
+func addRelistings(view commitlog.LeaderView, m *logpb.Measurements) error {
+	for _, i := range m.GetIncidents() {
+		if i.GetKind() != slo.KindRemoval {
+			continue
+		}
+
+		roster, err := view.Roster()
+		if err != nil {
+			return err
+		}
+		if r := state.FindRegion(roster.GetRecords(), i.GetRegion()); r != nil && !r.GetIsRemoved() {
+			m.Incidents = append(m.Incidents, slo.PackIncident(slo.Relisting(slo.UnpackIncident(i))))
+		}
+	}
+	return nil
 }
 
 // Record implements the gRPC service.
