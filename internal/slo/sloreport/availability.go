@@ -12,7 +12,7 @@ import (
 
 // A region is available while it can commit and clients can reach it. Its own record decides the first: a gap between
 // its heartbeats is an outage. Where that record is absent, the other regions' links stand in for it. Their probes
-// decide the second.
+// decide the second. Neither matters while its standby serves its users.
 
 // AddHeartbeat states that a region has written heartbeats since a time. Earlier time is neither uptime nor an outage.
 func (b *Builder) AddHeartbeat(region string, since time.Time) {
@@ -20,6 +20,12 @@ func (b *Builder) AddHeartbeat(region string, since time.Time) {
 		b.recordedSince = make(map[string]time.Time)
 	}
 	b.recordedSince[region] = since
+}
+
+// ownRecordSince returns when a region's own record begins. ok is false if the report doesn't have that record.
+func (b *Builder) ownRecordSince(region string) (since time.Time, ok bool) {
+	since, ok = b.recordedSince[region]
+	return since, ok && !b.isMissing(region)
 }
 
 func (b *Builder) isMissing(region string) bool { return hasRegion(b.missing, region) }
@@ -55,8 +61,7 @@ func (b *Builder) confirmOutages(records []slo.Incident) []slo.Incident {
 		})
 		for _, i := range unreachable(slo.Incident{Region: m.Region, End: forever}, witnesses, records) {
 			if i.End.Equal(forever) { // only the region's own record can tell an earlier outage from a partition
-				i.Text = "region " + i.Region + " unreachable from all other regions"
-				outages = append(outages, i)
+				outages = append(outages, witnessedOutage(i.Region, span{i.Start, i.End}))
 			}
 		}
 	}
@@ -68,6 +73,14 @@ func (b *Builder) confirmOutages(records []slo.Incident) []slo.Incident {
 	}
 
 	return append(records, outages...)
+}
+
+// witnessedOutage returns an outage that only the other regions have recorded.
+func witnessedOutage(region string, s span) slo.Incident {
+	return slo.Incident{
+		Start: s.start, End: s.end, Region: region, Kind: slo.KindOutage,
+		Text: "region " + region + " unreachable from all other regions",
+	}
 }
 
 // unreachable returns the parts of a period in which all witnesses had lost their link from its region, as outages.
@@ -96,8 +109,9 @@ func unreachable(period slo.Incident, witnesses []string, records []slo.Incident
 	return parts
 }
 
-// countAvailability returns the availability of the regions, and counts their seconds for the objectives.
-func (b *Builder) countAvailability(regions []string, incidents []Incident) []RegionAvailability {
+// countAvailability returns the availability of a report's regions, and counts their seconds for the objectives. It
+// needs the report's incidents and standby windows.
+func (b *Builder) countAvailability(r *Report) []RegionAvailability {
 	maps.DeleteFunc(b.counts, func(at objectiveKey, _ *objectiveCount) bool { // counts from an earlier report
 		return slices.ContainsFunc(b.cfg.Objectives.List, func(o config.Objective) bool {
 			return o.Name == at.objective && o.Measure == config.Availability
@@ -105,13 +119,14 @@ func (b *Builder) countAvailability(regions []string, incidents []Incident) []Re
 	})
 
 	all := []RegionAvailability{}
-	for _, region := range regions {
+	for _, region := range r.Regions {
 		a := RegionAvailability{Region: region}
-		outages := slices.DeleteFunc(slices.Clone(incidents), func(i Incident) bool {
-			return !i.isDowntime() || i.Region != region
-		})
-		if since, ok := b.coveredSince(region, outages); ok {
-			a.Seconds, a.DownSeconds = b.countSeconds(region, later(since, b.cfg.From), outages)
+		outages := r.outagesOf(region)
+		down := spansOf(outages).subtract(r.servedByStandby[region])
+		for _, s := range b.knownTime(region, outages) {
+			seconds, downSeconds := b.countSeconds(region, s, down)
+			a.Seconds += seconds
+			a.DownSeconds += downSeconds
 		}
 
 		if a.Seconds > 0 {
@@ -124,7 +139,25 @@ func (b *Builder) countAvailability(regions []string, incidents []Incident) []Re
 	return all
 }
 
-// coveredSince returns the time from which a region's availability is known.
+// outagesOf returns the incidents in which a region itself could not serve clients, the latest first.
+func (r *Report) outagesOf(region string) []Incident {
+	return slices.DeleteFunc(slices.Clone(r.Incidents), func(i Incident) bool {
+		return !i.isDowntime() || i.Region != region
+	})
+}
+
+// knownTime returns the parts of the report's period in which a region existed, and its availability is known.
+func (b *Builder) knownTime(region string, outages []Incident) spans {
+	known := b.formerLife(region)
+	if since, ok := b.coveredSince(region, outages); ok && !b.isRemoved(region) {
+		known = union(append(known, span{since, forever})...)
+	}
+
+	from := later(b.cfg.From, b.cfg.Now.Add(-slo.Retention)) // older outages have expired
+	return known.subtract(b.absences(region)).within(span{from, b.cfg.To})
+}
+
+// coveredSince returns the time from which the availability of a region that exists is known.
 func (b *Builder) coveredSince(region string, outages []Incident) (since time.Time, ok bool) {
 	since, ok = b.recordedSince[region]
 	if b.isMissing(region) && len(outages) == 0 {
@@ -139,19 +172,15 @@ func (b *Builder) coveredSince(region string, outages []Incident) (since time.Ti
 			since = earlier(since, b.startOf(n))
 		}
 	}
-	return later(since, b.cfg.Now.Add(-slo.Retention)), ok // older outages have expired
+	return since, ok
 }
 
-// countSeconds counts a region's seconds from a time to the end of the report, minute by minute.
-func (b *Builder) countSeconds(region string, from time.Time, outages []Incident) (seconds, downSeconds uint64) {
-	first, last := from.Round(time.Second).Unix(), b.cfg.To.Round(time.Second).Unix()
-	down := make(map[int64]uint64) // a bit for each second of a minute, so that overlapping outages count once
-	for _, i := range outages {
-		end := last
-		if i.End != nil {
-			end = min(end, i.End.Round(time.Second).Unix())
-		}
-		for s := max(first, i.Start.Round(time.Second).Unix()); s < end; s++ {
+// countSeconds counts a region's seconds in a period, minute by minute.
+func (b *Builder) countSeconds(region string, period span, downtime spans) (seconds, downSeconds uint64) {
+	first, last := period.start.Round(time.Second).Unix(), period.end.Round(time.Second).Unix()
+	down := make(map[int64]uint64) // a bit for each second of a minute
+	for _, d := range downtime.within(period) {
+		for s, end := d.start.Round(time.Second).Unix(), d.end.Round(time.Second).Unix(); s < end; s++ {
 			down[s/60] |= 1 << (s % 60)
 		}
 	}

@@ -47,8 +47,9 @@ type Builder struct {
 	traffic       trafficSums
 	probes        probeCounts
 	waits         waitCounts
-	recordedSince map[string]time.Time // the first heartbeat of each region
-	removals      map[string]time.Time // the latest planned removal of each region
+	recordedSince map[string]time.Time      // the first heartbeat of each region
+	removals      map[string][]slo.Incident // by region, the earliest first
+	relisted      map[string]bool           // the removed regions that exist again
 }
 
 type key struct {
@@ -92,7 +93,8 @@ func New(cfg Config) *Builder {
 		slow:     make(map[minuteKey]*slowMinute),
 		requests: make(map[key][]requestCount),
 		regions:  make(map[string]bool),
-		removals: make(map[string]time.Time),
+		removals: make(map[string][]slo.Incident),
+		relisted: make(map[string]bool),
 	}
 }
 
@@ -116,11 +118,15 @@ func (b *Builder) AddRegion(name, missing string) {
 
 // AddIncident adds an incident. The order does not matter.
 func (b *Builder) AddIncident(i slo.Incident) {
-	if i.Kind == slo.KindRemoval {
-		b.removals[i.Region] = later(b.removals[i.Region], i.Start)
-		return
+	switch i.Kind {
+	case slo.KindRemoval:
+		b.removals[i.Region] = append(b.removals[i.Region], i)
+		slices.SortStableFunc(b.removals[i.Region], compareStarts)
+	case slo.KindRelisted:
+		b.relisted[i.Region] = true
+	default:
+		b.incidents = append(b.incidents, i)
 	}
-	b.incidents = append(b.incidents, i)
 }
 
 // Add adds aggregates in any order. The parts of a delivery must be in the same call as the delivery. A minute may be
@@ -191,12 +197,14 @@ func stepOf(d time.Duration) time.Duration {
 
 // Report returns the report on everything that was added.
 func (b *Builder) Report() *Report {
+	b.addRemovedRegions()
 	r := &Report{
 		Version:     Version,
 		From:        b.cfg.From,
 		To:          b.cfg.To,
 		Regions:     slices.Sorted(maps.Keys(b.regions)),
 		Missing:     b.reportMissing(),
+		Removed:     b.reportRemovals(),
 		NoObjective: []Pair{},
 		Objectives:  []Result{},
 		Deliveries:  []Delivery{},
@@ -205,13 +213,19 @@ func (b *Builder) Report() *Report {
 	}
 	r.age = b.cfg.Now.Sub(b.cfg.To)
 	r.Probes = b.reportProbes(r.Regions)
-	r.Incidents, r.incidentsByLink = b.diagnose()
-	r.Availability = b.countAvailability(r.Regions, r.Incidents)
+
+	faults, takeovers := b.diagnose()
+	r.incidentsByLink = b.toIncidents(faults)
+	r.Incidents = b.toIncidents(groupLinks(faults, len(b.regions)))
+	r.addStandbyWindows(b.toIncidents(takeovers))
+	r.Availability = b.countAvailability(r)
+
 	for _, from := range r.Regions {
 		for _, to := range r.Regions {
 			pair := Pair{from, to}
 			r.Deliveries = append(r.Deliveries, b.delivery(pair))
 			results, distanceKnown := b.results(pair)
+			r.excuseRemoved(results)
 			r.Objectives = append(r.Objectives, results...)
 			if !distanceKnown {
 				r.NoObjective = append(r.NoObjective, pair)

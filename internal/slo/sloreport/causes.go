@@ -193,7 +193,7 @@ func (l *tally) blameOtherRegions(results []Result) {
 	}
 }
 
-// addDowntime divides each region's downtime among its outages.
+// addDowntime divides each region's downtime among its outages, by the time in which no standby covered them.
 func (l *tally) addDowntime(r *Report, faults []*fault) {
 	counted := make(map[Pair]bool)
 	for _, o := range r.Objectives {
@@ -206,8 +206,14 @@ func (l *tally) addDowntime(r *Report, faults []*fault) {
 		from, rest := r.To.Add(-time.Duration(o.Hours*float64(time.Hour))), float64(o.Bad)
 		var outages []*fault
 		var sum time.Duration
+		uncovered := func(f *fault) time.Duration {
+			return union(span{f.Start, f.end}).within(span{from, r.To}).subtract(r.servedByStandby[f.Region]).length()
+		}
 		for _, f := range faults {
-			if d := f.overlap(from, r.To); f.isDowntime() && f.Region == o.From && d > 0 {
+			if !f.isDowntime() || f.Region != o.From {
+				continue
+			}
+			if d := uncovered(f); d > 0 {
 				outages, sum = append(outages, f), sum+d
 			}
 		}
@@ -216,7 +222,7 @@ func (l *tally) addDowntime(r *Report, faults []*fault) {
 			l.add(nil, a, rest)
 		}
 		for _, f := range outages {
-			l.add(f, a, rest*f.overlap(from, r.To).Seconds()/sum.Seconds())
+			l.add(f, a, rest*uncovered(f).Seconds()/sum.Seconds())
 		}
 	}
 }

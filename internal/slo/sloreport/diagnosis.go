@@ -24,22 +24,32 @@ const (
 // forever is the end of an incident that still lasts.
 var forever = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 
-// diagnose returns the incidents of the report's period, the latest first: with groupLinks, and for each link.
-func (b *Builder) diagnose() (grouped, byLink []Incident) {
+// diagnose returns one record for each fault, and one for each period in which a standby served a region's users.
+func (b *Builder) diagnose() (faults, takeovers []slo.Incident) {
 	records := make([]slo.Incident, len(b.incidents))
 	for n, i := range b.incidents {
-		if i.End.IsZero() || (i.IsOngoing && b.cfg.Now.Sub(i.End) < staleAfter) {
+		if b.isOngoing(i) {
 			i.End = forever
 		}
 		records[n] = upgradeReleased(i)
 	}
 	records = join(locatePacketLoss(records, later(b.cfg.Now, b.cfg.To)), true)
-	records = b.addUnreachable(b.confirmOutages(records))
-	records = b.endAtRemovals(records)
-	nameLostMajorities(records)
-	records = join(pairCutOffNodes(removeSymptoms(records)), false)
-	byLink = b.toIncidents(records)
-	return b.toIncidents(groupLinks(records, len(b.regions))), byLink
+	records = b.addUnreachable(b.addFormerOutages(b.confirmOutages(records)))
+	for _, i := range b.cutAbsences(records) {
+		if i.Kind == slo.KindStandby {
+			takeovers = append(takeovers, i)
+		} else {
+			faults = append(faults, i)
+		}
+	}
+
+	nameLostMajorities(faults)
+	return join(pairCutOffNodes(removeSymptoms(faults)), false), takeovers
+}
+
+// isOngoing reports whether a stored incident still lasts.
+func (b *Builder) isOngoing(i slo.Incident) bool {
+	return i.End.IsZero() || (i.IsOngoing && b.cfg.Now.Sub(i.End) < staleAfter)
 }
 
 // toIncidents converts the records that reach into the report's period, and puts the latest first.

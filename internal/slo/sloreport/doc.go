@@ -10,6 +10,9 @@
 //   - An objective for messages is not met if there are no measurements. That fails the report, unless the pair
 //     only has the default distance.
 //   - A region that has not recorded whether it relayed its clients' messages has no share of them, rather than 0%.
+//   - An outage is not downtime while the region's standby is up and serves its users.
+//   - A region's outages outlast its removal, because the other regions' links and probes show them. Its other
+//     measurements don't, and the report says so without failing.
 //   - The same input results in the same report, byte for byte.
 //   - The HTML page loads no other files, and text from outside is escaped. Only the live page has a script. Lists on
 //     the page are bounded, and say how much they leave out. No result is shown by color alone. Only the heat

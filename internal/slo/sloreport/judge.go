@@ -162,8 +162,11 @@ func isTooFew(bad, events uint64, target float64) bool {
 }
 
 // isIdle reports whether there were no requests of the objective's kind. Such an objective did not fail. Deliveries are
-// different: without measurements, their latency is unknown. But only the pairs that the objectives list must have any.
-func (o Result) isIdle() bool { return o.Events == 0 && (!o.isDelivery() || o.UsesDefault) }
+// different: without measurements, their latency is unknown. But only the pairs that the objectives list must have any,
+// and only if no removal explains their absence.
+func (o Result) isIdle() bool {
+	return o.Events == 0 && (!o.isDelivery() || o.UsesDefault || o.Removed)
+}
 
 // rate returns the ratio of the bad events to those that the target allows.
 func rate(bad, events uint64, target float64) float64 {

@@ -91,6 +91,10 @@ func (r *Report) Notes() []Note {
 			a.Who, plural(a.Count, "it", "them"), a.Why)})
 	}
 
+	for _, removal := range r.Removed {
+		notes = append(notes, Note{false, removal.Text})
+	}
+
 	empty := make(map[string][]Pair)
 	var titles []string
 	spent, burning, few, explained := 0, 0, 0, make(map[key]bool)

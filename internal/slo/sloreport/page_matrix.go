@@ -33,7 +33,8 @@ func (p page) Matrix() [][]matrixCell {
 		var row []matrixCell
 		for _, d := range deliveries {
 			cell := deliveryCell(d, results[d.Pair])
-			if d.Events == 0 && hasRegion(p.Missing, d.To) { // the receiving region counts the messages
+			isUnknown := hasRegion(p.Missing, d.To) || p.hasRemoval(d.To) // the receiving region counts the messages
+			if d.Events == 0 && isUnknown {
 				cell.Text = "no data"
 			}
 			row = append(row, cell)

@@ -41,7 +41,6 @@ type pathCount struct {
 	skipped       uint64
 	skipReason    string
 	lastSkippedAt time.Time
-	lastSuccessAt time.Time // the start of a minute
 }
 
 // probeMinute counts the probes of a region in one minute. It is small because each pair of regions has 43,200 a month.
@@ -89,9 +88,6 @@ func (p probeCounts) add(c slo.Aggregate, minute int) error {
 		}
 	}
 
-	if !c.Times.IsEmpty() {
-		path.lastSuccessAt = later(path.lastSuccessAt, c.Minute)
-	}
 	return path.successes.times.MergeWith(c.Times)
 }
 
@@ -106,7 +102,7 @@ func (c *pathCount) at(minute int) probeMinute {
 // probeMinutes returns the verdict on a region for each minute since Config.From. All regions probe at the same times,
 // so as many probes were answered as the best-placed region has counted. If two regions fail to reach each other while
 // their link is down, both are running and the path between them is at fault, so those failures are left out. So
-// are the minutes from a planned removal on.
+// are the minutes in which the region was removed.
 func (b *Builder) probeMinutes(region string) []probeMinute {
 	var all []probeMinute
 	for pair, path := range b.probes {
@@ -123,9 +119,12 @@ func (b *Builder) probeMinutes(region string) []probeMinute {
 		}
 	}
 
-	if at, ok := b.removedAt(region); ok {
-		before := max(0, int(at.Sub(b.startOf(0))/time.Minute))
-		return all[:min(len(all), before)]
+	for _, absence := range b.absences(region) {
+		for n := range all {
+			if b.startOf(n+1).After(absence.start) && !b.startOf(n).After(absence.end) {
+				all[n] = probeMinute{}
+			}
+		}
 	}
 	return all
 }
@@ -145,12 +144,30 @@ func (m probeMinute) best(other probeMinute) probeMinute {
 	return probeMinute{
 		probes:       probes,
 		failed:       probes - served,
-		standby:      served - max(m.served()-m.standby, other.served()-other.standby),
+		standby:      served - max(m.answered(), other.answered()),
 		firstFailure: max(m.firstFailure, other.firstFailure),
 	}
 }
 
 func (m probeMinute) served() uint16 { return m.probes - m.failed }
+
+// answered returns the number of probes that the region answered itself.
+func (m probeMinute) answered() uint16 { return m.served() - m.standby }
+
+// answeredProbes returns the most probes that a region answered for any one other region, for each minute since
+// Config.From.
+func (b *Builder) answeredProbes(region string) (answered []uint16) {
+	for pair, path := range b.probes {
+		if pair.To != region {
+			continue
+		}
+		answered = append(answered, make([]uint16, max(0, len(path.minutes)-len(answered)))...)
+		for n, m := range path.minutes {
+			answered[n] = max(answered[n], m.answered())
+		}
+	}
+	return answered
+}
 
 // reportProbes returns the probes of each region. A single region has none.
 func (b *Builder) reportProbes(regions []string) []Probes {
@@ -173,11 +190,10 @@ func (b *Builder) reportProbes(regions []string) []Probes {
 			r.Standby += uint64(m.standby)
 		}
 
-		_, isRemoved := b.removedAt(region)
 		switch {
 		case r.Probes > 0:
 			r.Availability = new(1 - float64(r.Failed)/float64(r.Probes))
-		case isRemoved:
+		case b.isRemoved(region):
 			r.NotProbed = slo.SkipReason(slo.ProbeVacated)
 		case len(r.From) > 0:
 			r.NotProbed = cmp.Or(why, "the network between the regions was down")

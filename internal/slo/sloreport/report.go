@@ -30,6 +30,9 @@ type Report struct {
 	Availability []RegionAvailability `json:"availability"` // of each region
 	Probes       []Probes             `json:"probes"`       // by region; empty for a single one
 
+	StandbyWindows []StandbyWindow `json:"standby_windows"` // the latest is first
+	Removed        []Removal       `json:"removed"`         // what the report can no longer know. It doesn't affect Met
+
 	Traces  []Trace   `json:"traces"`         // a selection of slow deliveries, the slowest first
 	Traffic []Traffic `json:"traffic"`        // for each direction between two regions
 	Cost    *Cost     `json:"cost,omitempty"` // of the traffic; missing without prices
@@ -45,12 +48,15 @@ type Report struct {
 
 	incidentsByLink []Incident    // replaces Incidents in JSON, whose readers expect a peer in each incident of a link
 	age             time.Duration // how long ago the period ended
+
+	servedByStandby map[string]spans // by region: when a standby was up and served its users
 }
 
-// RegionAvailability is the share of time in which a region could commit messages, and answered probes.
+// RegionAvailability is the share of time in which a region could commit messages and answered probes, or in which its
+// standby served its users.
 type RegionAvailability struct {
 	Region      string   `json:"region"`
-	Seconds     uint64   `json:"seconds"` // the part of the period that the region's record covers
+	Seconds     uint64   `json:"seconds"` // the part of the period in which its availability is known
 	DownSeconds uint64   `json:"down_seconds"`
 	Share       *float64 `json:"share,omitempty"` // missing without a record
 }
@@ -102,6 +108,8 @@ type Result struct {
 	CausedBy string `json:"caused_by,omitempty"`
 	// UsesDefault is true if WithinMS is based on default_one_way, because the objectives don't list the pair.
 	UsesDefault bool `json:"default_one_way,omitempty"`
+	// Removed is true if there are no events, and the removal of a region explains that.
+	Removed bool `json:"removed,omitempty"`
 
 	order        int    // of the objective in its file
 	coversWindow bool   // Hours covers the complete window of the objective

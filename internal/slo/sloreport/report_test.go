@@ -233,7 +233,8 @@ func TestIncidentsOfSeveralNodesAreMerged(t *testing.T) {
 	b := &Builder{incidents: []slo.Incident{
 		cut(1, 30, "us-east"), cut(0, 31, "us-east"), cut(2, 3, "ap-south"), cut(33, 0, "us-east"), cut(-60, -50, "us-east"),
 	}}
-	got, _ := b.diagnose()
+	faults, _ := b.diagnose()
+	got := b.toIncidents(faults)
 	require.Len(t, got, 3)
 	require.Equal(t, Incident{Start: morning, Region: "eu-west", Kind: "link cut", Text: "us-east"}, got[1])
 }
