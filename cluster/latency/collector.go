@@ -43,6 +43,7 @@ type row struct {
 	deliveredAt                           int64 // when the last client received it, as far as reported, or noClient
 	deliveredSkew                         int64 // the uncertainty of deliveredAt
 	isInMetrics                           bool  // the metrics have counted it as late
+	isDelivery                            bool  // it is settled that no standby delivered the event instead
 }
 
 // start starts the collection after the last row whose measurements are in the log.
@@ -145,6 +146,7 @@ func (c *collector) addReport(q *latencypb.TellRequest) (*latencypb.TellReply, b
 // countReported counts the rows that all present nodes have reported, and those that are older than maxReportWait.
 func (c *collector) countReported(nodes []gossip.Node) {
 	now := c.recorder.cfg.Now()
+	standby := c.recorder.standby.get()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -174,6 +176,9 @@ func (c *collector) countReported(nodes []gossip.Node) {
 		if !isReported && waited < MaxDelivery {
 			break
 		}
+		if !c.settleLocked(r, standby, waited) {
+			break
+		}
 
 		if !isReported && r.origin != "" && !r.isInMetrics {
 			r.isInMetrics = true
@@ -195,6 +200,28 @@ func (c *collector) countReported(nodes []gossip.Node) {
 	}
 
 	c.rows = c.rows[:copy(c.rows, c.rows[n:])]
+}
+
+// settleLocked decides whether a row from another region is a delivery, and otherwise stops measuring it. It returns
+// false if the decision must wait for the standby: after a restart or a partition, a backlog can arrive before the news
+// of a takeover. waited is the time since the row was read.
+func (c *collector) settleLocked(r *row, standby standbyState, waited time.Duration) bool {
+	if r.origin == "" || r.origin == c.recorder.cfg.Region || r.isDelivery {
+		return true
+	}
+
+	acceptedAt := time.UnixMicro(r.acceptedAt)
+	if standby.hasDelivered(acceptedAt) {
+		r.origin = ""
+		return true
+	}
+
+	isBacklog := c.startedAt.Add(duration(r.readAt)).Sub(acceptedAt) >= minBacklogAge
+	if isBacklog && waited < MaxDelivery && !standby.hasAnsweredWithin(waited) {
+		return false
+	}
+	r.isDelivery = true
+	return true
 }
 
 // countLocked counts a row. If no client receives an event, its delivery ends when the region has written it. Rows that

@@ -8,6 +8,8 @@
 // # Guarantees
 //
 //   - An event counts once in each region with a replica, in the minute in which it was accepted.
+//   - While a region's standby serves its users, events from other regions are not deliveries there. Neither are those
+//     that were accepted before the users returned. Each region that reaches the standby records that period.
 //   - An event's delivery ends with the last write to a connected client. Clients that are offline are not included,
 //     nor is the wait for a slow client. But an overloaded node makes all of its clients look slow. So if several users
 //     on a node wait for the event, or the node's recent writes were slow for most users (at least two), the delivery

@@ -34,13 +34,13 @@ func (rec *Recorder) AddIncident(i slo.Incident, lasted time.Duration) {
 }
 
 // BeginIncident records an incident that has lasted for some time, and continues until end is called. The recorder
-// sets its times, region, observer and text.
+// sets its times, observer and text, and its region unless it has one.
 func (rec *Recorder) BeginIncident(x slo.Incident, lasted time.Duration) (end func()) {
 	if rec == nil {
 		return func() {}
 	}
 
-	x.Region = rec.cfg.Region
+	x.Region = cmp.Or(x.Region, rec.cfg.Region)
 	x.Observer = rec.cfg.Node
 	x.Text = x.Describe()
 	i := &incident{Incident: x, began: time.Now().Add(-lasted)}

@@ -79,6 +79,7 @@ type Recorder struct {
 	requests *slo.Aggregator // requests of clients
 	waits    waitFilter
 	catchUps waitFilter
+	standby  standbyView
 	metrics  *metrics
 	started  chan struct{}
 	running  sync.WaitGroup
@@ -136,6 +137,7 @@ func (rec *Recorder) Start(r *region.Region, c Cluster) {
 		rec.collectors = append(rec.collectors, &collector{recorder: rec, shard: shard})
 		rec.reporters = append(rec.reporters, &reporter{recorder: rec, shard: shard})
 	}
+	rec.observeStandby()
 	close(rec.started)
 
 	for shardNum := range r.Shards() {
@@ -151,6 +153,12 @@ func (rec *Recorder) Start(r *region.Region, c Cluster) {
 	rec.running.Go(func() {
 		shard.LeadershipFunc(c.WaitLeadership).RunWhileLeader(rec.ctx, 0, (&heart{recorder: rec}).run)
 	})
+	if !r.Peers.IsStandalone() {
+		rec.running.Go(rec.watchStandby)
+		rec.running.Go(func() {
+			shard.LeadershipFunc(c.WaitLeadership).RunWhileLeader(rec.ctx, 0, rec.recordTakeovers)
+		})
+	}
 }
 
 // Close writes the remaining measurements, if the log accepts them promptly. It must be called after the clients are
