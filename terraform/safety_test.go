@@ -79,6 +79,12 @@ func TestRegionIsInGeoDNSOnlyWhileItCanServeClients(t *testing.T) {
 	require.ErrorContains(t, err, "stage must be peered, joining, leaving, emptied or removed")
 }
 
+func TestDrainedRegionFailsTheCheckOfTheSharedName(t *testing.T) {
+	root := withEntries(t, "eu-west", func([]cty.Value) {})
+	check := planned(t, called(t, root, "geodns"), "aws_route53_health_check.ready")
+	require.Equal(t, "/readyz?dns", check.GetAttr("resource_path").AsString())
+}
+
 func TestRemovedRegionIsUnlinkedAndCannotBeApplied(t *testing.T) {
 	remove := func(regions []cty.Value) { regions[1] = with(regions[1], "stage", cty.StringVal("removed")) }
 	require.ErrorContains(t, withEntries(t, "eu-west", remove).all(), "eu-west is being removed")

@@ -19,7 +19,8 @@ func newGeoDNS() *cobra.Command {
 		Short: "Generate a DNS zone that directs clients to the nearest region",
 		Long: `Generate a PowerDNS zone and settings that direct clients to the nearest region: DIR/ZONE.yaml and
 DIR/ZONE.conf. PowerDNS checks each address every few seconds and omits those that are not ready.
-Each region also gets its own name in the zone.
+Each region also gets its own name in the zone. The check for the shared name adds ?dns to the URL,
+so a drained region leaves that name and keeps its own.
 
 This requires PowerDNS 4.7 or later with the geoip backend, and a GeoIP database. DIR must be a
 directory that the PowerDNS configuration includes.`,

@@ -7,6 +7,7 @@
 //     coordinates, and answers with the ready addresses there. If none is ready, or none was checked yet, it answers
 //     with an address of the nearest region.
 //   - Each region has its own name below the zone, which resolves to its ready addresses.
+//   - Only the shared name's check has the parameter dns, so a drained region keeps its own name.
 //   - Names and addresses are validated, so that they cannot add other content to the files.
 //
 // The package has no state, and makes no network requests.

@@ -30,7 +30,7 @@ type Zone struct {
 	Name string   // the name for clients, such as chat.example.net
 	NS   []string // its name servers
 	// Check is the URL of the health check, which PowerDNS requests at each address: 200 means ready. "" means
-	// https://NAME/readyz.
+	// https://NAME/readyz. The shared name uses SharedCheck.
 	Check    string
 	Database string // the GeoIP database, in MaxMind's format (mmdb)
 	Regions  []Region
@@ -106,6 +106,16 @@ func (z Zone) Write(dir string) (files []string, err error) {
 	}
 
 	return files, nil
+}
+
+// SharedCheck returns the URL of the health check for the shared name: Check with the parameter dns. A node fails it
+// while its region should get no new clients. Earlier versions ignore the parameter.
+func (z Zone) SharedCheck() string {
+	check, _, _ := strings.Cut(z.Check, "#")
+	if strings.Contains(check, "?") {
+		return check + "&dns"
+	}
+	return check + "?dns"
 }
 
 //go:embed *.tmpl

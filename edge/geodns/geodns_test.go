@@ -82,3 +82,13 @@ func TestWriteRejectsInvalidZones(t *testing.T) {
 		require.ErrorContains(t, err, want)
 	}
 }
+
+func TestSharedCheckAddsItsParameterToAnyURL(t *testing.T) {
+	for check, want := range map[string]string{
+		"https://chat.example.net/readyz":    "https://chat.example.net/readyz?dns",
+		"http://chat.example.net:81/up?a=b":  "http://chat.example.net:81/up?a=b&dns",
+		"https://chat.example.net/readyz#a?": "https://chat.example.net/readyz?dns",
+	} {
+		require.Equal(t, want, Zone{Check: check}.SharedCheck())
+	}
+}

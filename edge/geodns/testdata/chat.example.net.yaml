@@ -22,7 +22,7 @@ domains:
           { 39.04, -77.49, { '198.51.100.1', '198.51.100.1' } },
           { 53.35, -6.26, { '203.0.113.1', '203.0.113.1', '203.0.113.2', '203.0.113.2' } },
         }) do
-          local ready = ifurlup('https://chat.example.net/readyz', region[3], { selector = 'all' });
+          local ready = ifurlup('https://chat.example.net/readyz?dns', region[3], { selector = 'all' });
           local rlat, rlon = math.rad(region[1]), math.rad(region[2]);
           local far = math.acos(math.min(1, math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon)));
           if lat == 0 and lon == 0 then far = i / 100 end;
@@ -41,7 +41,7 @@ domains:
         for i, region in ipairs({
           { 39.04, -77.49, { '2001:db8::1', '2001:db8::1' } },
         }) do
-          local ready = ifurlup('https://chat.example.net/readyz', region[3], { selector = 'all' });
+          local ready = ifurlup('https://chat.example.net/readyz?dns', region[3], { selector = 'all' });
           local rlat, rlon = math.rad(region[1]), math.rad(region[2]);
           local far = math.acos(math.min(1, math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon)));
           if lat == 0 and lon == 0 then far = i / 100 end;

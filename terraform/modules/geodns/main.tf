@@ -15,12 +15,12 @@ resource "aws_route53_record" "region" {
   }
 }
 
-# Ready means that the region's log can be written. Seen from several places of the world.
+# Passes while the region's log can be written and the region isn't drained. Only the shared name depends on it.
 resource "aws_route53_health_check" "ready" {
   type              = "HTTPS"
   fqdn              = local.host
   port              = 443
-  resource_path     = "/readyz"
+  resource_path     = "/readyz?dns"
   request_interval  = 10
   failure_threshold = 3
   tags              = { Name = "parley-${var.name}" }
