@@ -11,6 +11,7 @@ import (
 func newGeoDNS() *cobra.Command {
 	var (
 		zone    geodns.Zone
+		servers []string
 		regions []string
 		dir     string
 	)
@@ -30,6 +31,13 @@ directory that the PowerDNS configuration includes.`,
     --region 'eu-west 53.35,-6.26 203.0.113.1 203.0.113.2'`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			for _, text := range servers {
+				ns, err := geodns.ParseNameServer(text)
+				if err != nil {
+					return usagef("--ns: %w", err)
+				}
+				zone.NS = append(zone.NS, ns)
+			}
 			for _, text := range regions {
 				r, err := geodns.ParseRegion(text)
 				if err != nil {
@@ -41,12 +49,17 @@ directory that the PowerDNS configuration includes.`,
 			if err != nil {
 				return err
 			}
+			for _, name := range zone.UnresolvableNameServers() {
+				warnf(cmd, "name server %s is inside the zone, but has no address, so resolvers may not reach it. "+
+					"Add its addresses, as in --ns '%[1]s 192.0.2.53'", name)
+			}
 			return printf(cmd, "%s\n", strings.Join(files, "\n"))
 		},
 	}
 	f := c.Flags()
 	f.StringVar(&zone.Name, "zone", "", "DNS `NAME` that clients connect to")
-	f.StringArrayVar(&zone.NS, "ns", nil, "`NAME` of a name server for the zone; repeatable")
+	f.StringArrayVar(&servers, "ns", nil, "a name `SERVER`'s name, and its addresses if it is in the zone; repeatable")
+	f.StringVar(&zone.ACMEChallenge, "acme-challenge", "", "`NAME` outside the zone to point _acme-challenge CNAMEs to")
 	f.StringArrayVar(&regions, "region", nil, "a `REGION`'s name, coordinates and addresses; repeatable")
 	f.StringVar(&zone.Check, "check", "", "`URL` of the health check at each address (default: https://ZONE/readyz)")
 	f.StringVar(&zone.Database, "database", "/var/lib/GeoIP/GeoLite2-City.mmdb", "GeoIP database `FILE` for PowerDNS")

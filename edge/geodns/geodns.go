@@ -6,10 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
-	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -25,10 +23,18 @@ type Region struct {
 	Addresses []netip.Addr
 }
 
+// NameServer is a server that the zone is delegated to.
+type NameServer struct {
+	Name      string
+	Addresses []netip.Addr // only if Name is inside the zone
+}
+
 // Zone describes the zone to write.
 type Zone struct {
-	Name string   // the name for clients, such as chat.example.net
-	NS   []string // its name servers
+	Name string // the name for clients, such as chat.example.net
+	NS   []NameServer
+	// ACMEChallenge is the name outside the zone that has the TXT records of ACME DNS challenges, or "" for none.
+	ACMEChallenge string
 	// Check is the URL of the health check, which PowerDNS requests at each address: 200 means ready. "" means
 	// https://NAME/readyz. The shared name uses SharedCheck.
 	Check    string
@@ -61,15 +67,31 @@ func ParseRegion(s string) (Region, error) {
 		return Region{}, fmt.Errorf("%q: want latitude and longitude in degrees, such as 53.35,-6.26", words[1])
 	}
 
-	for _, word := range words[2:] {
-		a, err := netip.ParseAddr(word)
-		if err != nil || a.Zone() != "" || a.Is4In6() || slices.Contains(r.Addresses, a) {
-			return Region{}, fmt.Errorf("%q: want unique IP addresses", word)
-		}
-		r.Addresses = append(r.Addresses, a)
+	r.Addresses, err = parseAddresses(words[2:])
+	return r, err
+}
+
+// ParseNameServer reads a name server from its name and any addresses, such as "ns1.chat.example.net 192.0.2.53".
+func ParseNameServer(s string) (NameServer, error) {
+	words := strings.Fields(s)
+	if len(words) == 0 {
+		return NameServer{}, fmt.Errorf("%q: want a name such as ns1.example.net", s)
 	}
 
-	return r, nil
+	addresses, err := parseAddresses(words[1:])
+	return NameServer{Name: words[0], Addresses: addresses}, err
+}
+
+// parseAddresses reads IP addresses that can be published in DNS.
+func parseAddresses(words []string) (addresses []netip.Addr, _ error) {
+	for _, word := range words {
+		a, err := netip.ParseAddr(word)
+		if err != nil || a.Zone() != "" || a.Is4In6() || slices.Contains(addresses, a) {
+			return nil, fmt.Errorf("%q: want unique IP addresses", word)
+		}
+		addresses = append(addresses, a)
+	}
+	return addresses, nil
 }
 
 // Write validates a zone and writes two files to a folder, which it creates if necessary: the zone, and the settings
@@ -78,7 +100,7 @@ func (z Zone) Write(dir string) (files []string, err error) {
 	if z.Check == "" {
 		z.Check = "https://" + z.Name + "/readyz"
 	}
-	if err := z.check(); err != nil {
+	if err := errors.Join(z.check()...); err != nil {
 		return nil, err
 	}
 
@@ -123,67 +145,33 @@ var texts embed.FS
 
 var templates = template.Must(template.ParseFS(texts, "*.tmpl"))
 
-// host matches a DNS name without a trailing dot.
-var host = regexp.MustCompile(`^([a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.)+[a-z][a-z0-9-]*[a-z0-9]$`)
-
-// check validates a zone.
-func (z *Zone) check() error {
-	for _, name := range append([]string{z.Name}, z.NS...) {
-		if !host.MatchString(name) || len(name) > 220 { // leaves space for the name of a region
-			return fmt.Errorf("%q: want a name such as chat.example.net", name)
-		}
-	}
-	if len(z.NS) == 0 {
-		return errors.New("no name servers: want the servers that the zone is delegated to, such as ns1.example.net")
-	}
-
-	u, err := url.Parse(z.Check)
-	if err != nil || (u.Scheme != "http" && u.Scheme != "https") || u.Host == "" ||
-		strings.ContainsAny(z.Check, "'\"\\% ") {
-		return fmt.Errorf("%q: want a URL such as https://chat.example.net/readyz", z.Check)
-	}
-
-	if len(z.Regions) == 0 {
-		return errors.New("no regions: want at least one")
-	}
-	for i, r := range z.Regions {
-		if slices.ContainsFunc(z.Regions[:i], func(other Region) bool { return other.Name == r.Name }) {
-			return fmt.Errorf("duplicate region %s", r.Name)
-		}
-	}
-
-	return nil
-}
-
 // addressSet has the addresses of one type.
 type addressSet struct {
-	Type    string // A or AAAA
-	Regions []Region
+	Type      string // A or AAAA
+	Addresses []netip.Addr
 }
 
 // Records returns the address records of the zone, for its template.
-func (z Zone) Records() []addressSet { return recordsOf(z.Regions) } //nolint:revive // for the template
+func (z Zone) Records() []addressSet { //nolint:revive // for the template
+	var all Region
+	for _, r := range z.Regions {
+		all.Addresses = append(all.Addresses, r.Addresses...)
+	}
+	return all.Records()
+}
 
 // Records returns the address records of the region, for the template of its zone.
-func (r Region) Records() []addressSet { return recordsOf([]Region{r}) } //nolint:revive // for the template
+func (r Region) Records() []addressSet { //nolint:revive // for the template
+	all := []addressSet{{"A", r.IPv4()}, {"AAAA", r.IPv6()}}
+	return slices.DeleteFunc(all, func(set addressSet) bool { return len(set.Addresses) == 0 })
+}
 
-// recordsOf returns the records of some regions, one for each type of address.
-func recordsOf(regions []Region) []addressSet {
-	var all []addressSet
-	for _, kind := range []struct {
-		name string
-		is   func(netip.Addr) bool
-	}{{"A", netip.Addr.Is4}, {"AAAA", netip.Addr.Is6}} {
-		addresses := addressSet{Type: kind.name}
-		for _, r := range regions {
-			r.Addresses = slices.DeleteFunc(slices.Clone(r.Addresses), func(a netip.Addr) bool { return !kind.is(a) })
-			if len(r.Addresses) > 0 {
-				addresses.Regions = append(addresses.Regions, r)
-			}
-		}
-		if len(addresses.Regions) > 0 {
-			all = append(all, addresses)
-		}
-	}
-	return all
+// IPv4 returns the region's IPv4 addresses.
+func (r Region) IPv4() []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(r.Addresses), netip.Addr.Is6)
+}
+
+// IPv6 returns the region's IPv6 addresses.
+func (r Region) IPv6() []netip.Addr {
+	return slices.DeleteFunc(slices.Clone(r.Addresses), netip.Addr.Is4)
 }

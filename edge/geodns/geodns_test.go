@@ -23,11 +23,25 @@ func parse(t *testing.T, texts ...string) (regions []Region) {
 	return regions
 }
 
+func servers(t *testing.T, texts ...string) (all []NameServer) {
+	t.Helper()
+	for _, text := range texts {
+		ns, err := ParseNameServer(text)
+		require.NoError(t, err)
+		all = append(all, ns)
+	}
+	return all
+}
+
 func TestWriteMatchesGoldenFiles(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "powerdns", "pdns.d")
 	files, err := Zone{
-		Name: "chat.example.net", NS: []string{"ns1.example.net", "ns2.example.net"}, Database: "/var/lib/GeoIP/GeoLite2-City.mmdb",
-		Regions: parse(t, "us-east 39.04,-77.49 198.51.100.1 2001:db8::1", "eu-west 53.35,-6.26 203.0.113.1 203.0.113.2"),
+		Name:          "chat.example.net",
+		NS:            servers(t, "ns1.example.net", "ns2.chat.example.net 192.0.2.53 2001:db8::53"),
+		ACMEChallenge: "_acme-challenge.example.net",
+		Database:      "/var/lib/GeoIP/GeoLite2-City.mmdb",
+		Regions: parse(t,
+			"us-east 39.04,-77.49 198.51.100.1 2001:db8::1", "eu-west 53.35,-6.26 203.0.113.1 203.0.113.2"),
 	}.Write(dir)
 	require.NoError(t, err)
 	require.Len(t, files, 2)
@@ -51,7 +65,7 @@ func TestWriteMatchesGoldenFiles(t *testing.T) {
 	text, err := os.ReadFile(files[0])
 	require.NoError(t, err)
 	require.NoError(t, yaml.Unmarshal(text, &zone))
-	require.Len(t, zone.Domains[0].Records, 3)
+	require.Len(t, zone.Domains[0].Records, 7, "three names, their challenges and a name server")
 	require.Len(t, zone.Domains[0].Records["chat.example.net"], 5, "SOA, two NS, A and AAAA")
 	require.Len(t, zone.Domains[0].Records["eu-west.chat.example.net"], 1, "it has no AAAA")
 }
@@ -71,13 +85,21 @@ func TestWriteRejectsInvalidZones(t *testing.T) {
 		require.ErrorContains(t, err, want, text)
 	}
 	regions := parse(t, "us-east 39.04,-77.49 198.51.100.1")
-	for want, z := range map[string]Zone{
-		"want a name such as": {Name: "chat.example.net'", NS: []string{"ns1.example.net"}, Regions: regions},
-		"no name servers":     {Name: "chat.example.net", Regions: regions},
-		"no regions":          {Name: "chat.example.net", NS: []string{"ns1.example.net"}},
-		"want a URL":          {Name: "chat.example.net", NS: []string{"ns1.example.net"}, Regions: regions, Check: "https://a/'"},
-		"duplicate region":    {Name: "chat.example.net", NS: []string{"ns1.example.net"}, Regions: append(regions, regions...)},
+	const inside = "ns1.chat.example.net 192.0.2.53"
+	for want, change := range map[string]func(*Zone){
+		"want a name such as":   func(z *Zone) { z.Name += "'" },
+		"no name servers":       func(z *Zone) { z.NS = nil },
+		"no regions":            func(z *Zone) { z.Regions = nil },
+		"want a URL":            func(z *Zone) { z.Check = "https://a/'" },
+		"duplicate region":      func(z *Zone) { z.Regions = append(z.Regions, regions...) },
+		"duplicate name server": func(z *Zone) { z.NS = servers(t, inside, inside) },
+		"want no addresses":     func(z *Zone) { z.NS = servers(t, "ns1.notchat.example.net 192.0.2.53") },
+		"want another name":     func(z *Zone) { z.NS = servers(t, "us-east.chat.example.net 192.0.2.53") },
+		"want a name outside":   func(z *Zone) { z.ACMEChallenge = "acme.chat.example.net" },
+		"acme_challenge":        func(z *Zone) { z.ACMEChallenge = "a.example.net\n    - a: 192.0.2.1" },
 	} {
+		z := Zone{Name: "chat.example.net", NS: servers(t, "ns1.example.net"), Regions: regions}
+		change(&z)
 		_, err := z.Write(t.TempDir())
 		require.ErrorContains(t, err, want)
 	}

@@ -29,6 +29,7 @@
 //	mailtest      a mail server
 //	pushtest      a push service
 //	rabbitmqtest  RabbitMQ
+//	powerdnstest  PowerDNS
 //
 // These select tests, install what they need, and check the code:
 //

@@ -2,8 +2,12 @@
 # for each query. It checks the readiness of every address every few seconds.
 #
 # ifurlup returns all ready addresses, or a random one if none is ready. To tell the two cases apart, the records of
-# chat.example.net list each address twice, so a single result means that none is ready. Clients with an unknown
-# location are at 0, 0 and get the regions in the order listed.
+# chat.example.net list each address twice, so a single result means that none is ready. Addresses that pass both checks
+# have rank 0, those of a drained region 1, and the others 2. The lowest rank wins, and then the shortest distance.
+# Clients with an unknown location are at 0, 0 and get the regions in the order listed.
+#
+# Clients prefer IPv6, so AAAA also ranks each region's IPv4 addresses, and is empty if those win. A ranks only IPv4
+# addresses, so that every client without IPv6 gets an answer.
 domains:
 - domain: chat.example.net
   ttl: 30
@@ -11,9 +15,16 @@ domains:
     chat.example.net:
     - soa: ns1.example.net hostmaster.chat.example.net 1 3600 600 604800 30
     - ns: ns1.example.net
-    - ns: ns2.example.net
+    - ns: ns2.chat.example.net
     - lua: >-
         A ";
+        local function check(addresses)
+          if #addresses == 0 then return 3, addresses end;
+          local offered = ifurlup('https://chat.example.net/readyz?dns', addresses, { selector = 'all' });
+          local ready = ifurlup('https://chat.example.net/readyz', addresses, { selector = 'all' });
+          if #offered > 1 then return 0, offered end;
+          return #ready > 1 and 1 or 2, ready;
+        end;
         local place = latlon();
         local space = place:find(' ');
         local lat, lon = math.rad(place:sub(1, space)), math.rad(place:sub(space));
@@ -22,11 +33,12 @@ domains:
           { 39.04, -77.49, { '198.51.100.1', '198.51.100.1' } },
           { 53.35, -6.26, { '203.0.113.1', '203.0.113.1', '203.0.113.2', '203.0.113.2' } },
         }) do
-          local ready = ifurlup('https://chat.example.net/readyz?dns', region[3], { selector = 'all' });
+          local rank, ready = check(region[3]);
           local rlat, rlon = math.rad(region[1]), math.rad(region[2]);
-          local far = math.acos(math.min(1, math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon)));
+          local cosine = math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon);
+          local far = math.acos(math.max(-1, math.min(1, cosine)));
           if lat == 0 and lon == 0 then far = i / 100 end;
-          if #ready == 1 then far = far + 10 end;
+          far = far + 10 * rank;
           if far < nearest then nearest, found = far, ready end;
         end;
         local answer = {};
@@ -34,18 +46,29 @@ domains:
         return answer"
     - lua: >-
         AAAA ";
+        local function check(addresses)
+          if #addresses == 0 then return 3, addresses end;
+          local offered = ifurlup('https://chat.example.net/readyz?dns', addresses, { selector = 'all' });
+          local ready = ifurlup('https://chat.example.net/readyz', addresses, { selector = 'all' });
+          if #offered > 1 then return 0, offered end;
+          return #ready > 1 and 1 or 2, ready;
+        end;
         local place = latlon();
         local space = place:find(' ');
         local lat, lon = math.rad(place:sub(1, space)), math.rad(place:sub(space));
         local nearest, found = math.huge;
         for i, region in ipairs({
-          { 39.04, -77.49, { '2001:db8::1', '2001:db8::1' } },
+          { 39.04, -77.49, { '2001:db8::1', '2001:db8::1' }, { '198.51.100.1', '198.51.100.1' } },
+          { 53.35, -6.26, {  }, { '203.0.113.1', '203.0.113.1', '203.0.113.2', '203.0.113.2' } },
         }) do
-          local ready = ifurlup('https://chat.example.net/readyz?dns', region[3], { selector = 'all' });
+          local rank, ready = check(region[3]);
+          local rank4 = check(region[4]);
+          if rank4 < rank then rank, ready = rank4, {} end;
           local rlat, rlon = math.rad(region[1]), math.rad(region[2]);
-          local far = math.acos(math.min(1, math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon)));
+          local cosine = math.sin(lat) * math.sin(rlat) + math.cos(lat) * math.cos(rlat) * math.cos(lon - rlon);
+          local far = math.acos(math.max(-1, math.min(1, cosine)));
           if lat == 0 and lon == 0 then far = i / 100 end;
-          if #ready == 1 then far = far + 10 end;
+          far = far + 10 * rank;
           if far < nearest then nearest, found = far, ready end;
         end;
         local answer = {};
@@ -59,3 +82,12 @@ domains:
     eu-west.chat.example.net:
     - lua: >-
         A "ifurlup('https://chat.example.net/readyz', { '203.0.113.1', '203.0.113.2' }, { selector = 'all' })"
+    ns2.chat.example.net:
+    - a: '192.0.2.53'
+    - aaaa: '2001:db8::53'
+    _acme-challenge.chat.example.net:
+    - cname: _acme-challenge.example.net
+    _acme-challenge.us-east.chat.example.net:
+    - cname: _acme-challenge.example.net
+    _acme-challenge.eu-west.chat.example.net:
+    - cname: _acme-challenge.example.net

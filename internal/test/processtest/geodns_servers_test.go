@@ -3,20 +3,18 @@ package processtest
 import (
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
+	"sync"
 	"syscall"
 	"testing"
-	"time"
 
-	"github.com/maxmind/mmdbwriter"
-	"github.com/maxmind/mmdbwriter/mmdbtype"
 	"github.com/miekg/dns"
-	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/powerdnstest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
@@ -30,7 +28,11 @@ func TestPowerDNSServers(t *testing.T) {
 		{"eu-west", "53.35,-6.26", "198.51.100.0"},
 		{"ap-south", "19.08,72.88", "203.0.113.0"},
 	}
-	database := filepath.Join(dir, "places.mmdb")
+	networks := make(map[string]string)
+	for _, p := range places {
+		networks[p.clientNetwork] = p.at
+	}
+	database := powerdnstest.WriteDatabase(t, networks)
 	args := []string{
 		"geodns", "--out", dir, "--zone", "chat.example.net", "--ns", "ns1.example.net", "--database", database,
 		"--check", "http://chat.example.net:" + port + "/readyz",
@@ -47,86 +49,144 @@ log: { shards: 1 }
 auth: { keys: [ { secret_file: %s } ] }
 `, places[i].region, i+1, port, secret))
 	}
-	tree, err := mmdbwriter.New(mmdbwriter.Options{DatabaseType: "City", IncludeReservedNetworks: true})
-	require.NoError(t, err)
 	nodes := make([]*soloNode, len(places))
 	for i, p := range places {
-		var lat, lon mmdbtype.Float64
-		_, err := fmt.Sscanf(p.at, "%g,%g", &lat, &lon)
-		require.NoError(t, err)
-		_, network, err := net.ParseCIDR(p.clientNetwork + "/24")
-		require.NoError(t, err)
-		require.NoError(t, tree.Insert(network, mmdbtype.Map{
-			"location": mmdbtype.Map{"latitude": lat, "longitude": lon, "accuracy_radius": mmdbtype.Uint16(100)},
-		}))
 		args = append(args, "--region", fmt.Sprintf("%s %s 127.0.0.%d", p.region, p.at, i+1))
 		nodes[i] = start(i)
 	}
-	file, err := os.Create(database)
-	require.NoError(t, err)
-	_, err = tree.WriteTo(file)
-	require.NoError(t, err)
-	require.NoError(t, file.Close())
 	written := parley(t, args...)
 	require.Zero(t, written.Code, written.Errors)
 	// Debian installs this file too.
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "bind.conf"), []byte("launch+=bind\nbind-config=/dev/null"), 0o600))
-	ask := powerDNS(t, dir)
+	s := powerdnstest.Start(t, dir)
 
 	expect := func(regions ...int) {
 		t.Helper()
 		for i, want := range regions {
-			require.EventuallyWithT(t, func(c *assert.CollectT) {
-				require.Equal(c, []string{fmt.Sprint("127.0.0.", want+1)}, ask("chat.example.net.", places[i].clientNetwork), "near %s", places[i].region)
-			}, 20*time.Second, 50*time.Millisecond)
+			s.Expect("chat.example.net", places[i].clientNetwork, []string{fmt.Sprint("127.0.0.", want+1)}, dns.TypeA)
 		}
 	}
 	expect(0, 1, 2)
-	require.Equal(t, []string{"127.0.0.1"}, ask("chat.example.net.", "127.0.0.0"), "nobody knows where")
+	s.Expect("chat.example.net", "127.0.0.0", []string{"127.0.0.1"}, dns.TypeA) // nobody knows where
+	answer, err := s.Query(t.Context(), "chat.example.net", places[0].clientNetwork, dns.TypeA)
+	require.NoError(t, err)
+	require.GreaterOrEqual(t, int(answer.IsEdns0().Option[0].(*dns.EDNS0_SUBNET).SourceScope), 24,
+		"resolvers would give the answer to clients of other networks")
 	require.NoError(t, nodes[1].signal(syscall.SIGTERM))
 	expect(0, 0, 2)
-	require.Equal(t, []string{"127.0.0.2"}, ask("eu-west.chat.example.net.", places[2].clientNetwork))
+	s.Expect("eu-west.chat.example.net", places[2].clientNetwork, []string{"127.0.0.2"}, dns.TypeA)
 	start(1)
 	expect(0, 1, 2)
 }
 
-// powerDNS starts a server with the settings in a folder. It returns a function that queries the addresses of a name
-// for a client's network.
-func powerDNS(t *testing.T, dir string) (ask func(name, network string) []string) {
+// healthChecks answers PowerDNS's health checks in place of nodes, at the same port of several addresses.
+type healthChecks struct {
+	port   string
+	states sync.Map // by address: "drained" or "down"; anything else is ready
+}
+
+func serveHealthChecks(t *testing.T, addresses ...string) *healthChecks {
 	t.Helper()
-	port := freePort(t)
-	settings := []string{
-		"include-dir=" + dir, "launch=", "socket-dir=" + dir, "local-address=127.0.0.1", "local-port=" + port,
-		"lua-health-checks-interval=1", "loglevel=6",
-		"security-poll-suffix=", // otherwise it would ask its vendor for updates
+	h := &healthChecks{port: freePort(t)}
+	for _, address := range addresses {
+		l, err := net.Listen("tcp", net.JoinHostPort(address, h.port))
+		require.NoError(t, err)
+		answer := func(w http.ResponseWriter, r *http.Request) {
+			state, _ := h.states.Load(address)
+			if state == "down" || (state == "drained" && r.URL.Query().Has("dns")) {
+				w.WriteHeader(http.StatusServiceUnavailable)
+			}
+		}
+		s := httptest.NewUnstartedServer(http.HandlerFunc(answer))
+		require.NoError(t, s.Listener.Close())
+		s.Listener = l
+		s.Start()
+		t.Cleanup(s.Close)
 	}
-	home := t.TempDir()
-	require.NoError(t, os.WriteFile(filepath.Join(home, "pdns.conf"), []byte(strings.Join(settings, "\n")), 0o600))
-	var log strings.Builder
-	cmd := exec.CommandContext(t.Context(), "pdns_server", "--config-dir="+home, "--daemon=no", "--guardian=no", "--write-pid=no", "--disable-syslog")
-	cmd.Stdout, cmd.Stderr = &log, &log
-	require.NoError(t, cmd.Start())
-	t.Cleanup(func() {
-		_ = cmd.Wait() // killed
-		if t.Failed() {
-			t.Log(&log)
-		}
-	})
-	return func(name, network string) []string {
-		q := new(dns.Msg).SetQuestion(name, dns.TypeA).SetEdns0(1232, false)
-		q.IsEdns0().Option = []dns.EDNS0{&dns.EDNS0_SUBNET{Code: dns.EDNS0SUBNET, Family: 1, SourceNetmask: 24, Address: net.ParseIP(network)}}
-		a, _, err := new(dns.Client).ExchangeContext(t.Context(), q, "127.0.0.1:"+port)
-		if err != nil {
-			return nil // the server is not ready yet
-		}
-		require.Equal(t, dns.RcodeSuccess, a.Rcode, a)
-		if scope, is := a.IsEdns0().Option[0].(*dns.EDNS0_SUBNET); !is || scope.SourceScope < 24 {
-			t.Errorf("resolvers would give the answer to clients of other networks: %s", a)
-		}
-		var addresses []string
-		for _, r := range a.Answer {
-			addresses = append(addresses, r.(*dns.A).A.String())
-		}
-		return addresses
+	return h
+}
+
+// The networks of clients near two regions.
+const virginia, paris = "192.0.2.0", "198.51.100.0"
+
+// serveZone starts PowerDNS with the zone that parley geodns writes for some flags.
+func (h *healthChecks) serveZone(t *testing.T, flags ...string) *powerdnstest.Server {
+	t.Helper()
+	dir := t.TempDir()
+	database := powerdnstest.WriteDatabase(t, map[string]string{virginia: "39.04,-77.49", paris: "48.86,2.35"})
+	written := parley(t, append([]string{
+		"geodns", "--out", dir, "--zone", "chat.example.net", "--ns", "ns1.example.net",
+		"--database", database, "--check", "http://chat.example.net:" + h.port + "/readyz",
+	}, flags...)...)
+	require.Zero(t, written.Code, written.Errors)
+	return powerdnstest.Start(t, dir)
+}
+
+func TestPowerDNSSendsIPv6ClientsToTheNearestReadyRegion(t *testing.T) {
+	slowtest.Mark(t, "check-servers")
+	const name, us, us6, eu = "chat.example.net", "127.0.0.1", "::1", "127.0.0.2"
+	h := serveHealthChecks(t, us, us6, eu)
+	s := h.serveZone(t,
+		"--region", "us-east 39.04,-77.49 127.0.0.1 ::1", "--region", "eu-west 53.35,-6.26 127.0.0.2")
+
+	for _, c := range []struct {
+		why, us, us6, eu string
+		virginia, paris  []string // A and AAAA
+	}{
+		{"all are ready", "", "", "", []string{us, us6}, []string{eu}},
+		{"us-east is down", "down", "down", "", []string{eu}, []string{eu}},
+		{"only its IPv6 is down", "", "down", "", []string{us}, []string{eu}},
+		{"only its IPv4 is down", "down", "", "", []string{eu, us6}, []string{eu}},
+		{"eu-west is drained", "", "", "drained", []string{us, us6}, []string{us, us6}},
+		{"only a drained region is left", "down", "down", "drained", []string{eu}, []string{eu}},
+		{"all are down", "down", "down", "down", []string{us, us6}, []string{eu}},
+	} {
+		t.Log(c.why)
+		h.states.Store(us, c.us)
+		h.states.Store(us6, c.us6)
+		h.states.Store(eu, c.eu)
+		s.Expect(name, virginia, c.virginia, dns.TypeA, dns.TypeAAAA)
+		s.Expect(name, paris, c.paris, dns.TypeA, dns.TypeAAAA)
+		s.Expect("eu-west."+name, paris, []string{eu}, dns.TypeA, dns.TypeAAAA)
 	}
+}
+
+func TestPowerDNSKeepsADrainedRegionsOwnName(t *testing.T) {
+	slowtest.Mark(t, "check-servers")
+	h := serveHealthChecks(t, "127.0.0.1", "127.0.0.2", "127.0.0.3")
+	h.states.Store("127.0.0.2", "drained")
+	h.states.Store("127.0.0.3", "drained")
+	s := h.serveZone(t,
+		"--region", "us-east 39.04,-77.49 127.0.0.1", "--region", "eu-west 53.35,-6.26 127.0.0.2 127.0.0.3")
+
+	s.Expect("chat.example.net", paris, []string{"127.0.0.1"}, dns.TypeA)
+	s.Expect("eu-west.chat.example.net", paris, []string{"127.0.0.2", "127.0.0.3"}, dns.TypeA)
+}
+
+// The zone has 32 regions, which take more Lua instructions than PowerDNS allows by default.
+func TestPowerDNSAnswersIPv4ClientsNearARegionWithOnlyIPv6(t *testing.T) {
+	slowtest.Mark(t, "check-servers")
+	h := serveHealthChecks(t, "127.0.0.1", "::1")
+	flags := []string{"--region", "eu-west 53.35,-6.26 ::1"}
+	for i := range 31 {
+		flags = append(flags, "--region", fmt.Sprintf("us-%d 39.04,-77.49 127.0.0.1", i))
+	}
+	s := h.serveZone(t, flags...)
+
+	s.Expect("chat.example.net", paris, []string{"127.0.0.1", "::1"}, dns.TypeA, dns.TypeAAAA)
+	s.Expect("chat.example.net", virginia, []string{"127.0.0.1"}, dns.TypeA, dns.TypeAAAA)
+	s.Expect("eu-west.chat.example.net", virginia, []string{"::1"}, dns.TypeA, dns.TypeAAAA)
+}
+
+func TestPowerDNSServesChallengesAndNameServers(t *testing.T) {
+	slowtest.Mark(t, "check-servers")
+	s := serveHealthChecks(t, "127.0.0.1").serveZone(t, "--region", "us-east 39.04,-77.49 127.0.0.1",
+		"--ns", "a.ns.chat.example.net 127.0.0.53 ::1", "--acme-challenge", "_acme-challenge.example.org")
+
+	for _, name := range []string{"chat.example.net", "us-east.chat.example.net"} {
+		s.Expect("_acme-challenge."+name, paris, []string{"_acme-challenge.example.org."}, dns.TypeTXT)
+		s.Expect(name, paris, nil, dns.TypeCAA) // an error would keep a CA from issuing
+	}
+	s.Expect("a.ns.chat.example.net", paris, []string{"127.0.0.53", "::1"}, dns.TypeA, dns.TypeAAAA)
+	s.Expect("ns.chat.example.net", paris, nil, dns.TypeA) // NXDOMAIN would deny the names below it too
 }
