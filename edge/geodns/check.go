@@ -21,7 +21,7 @@ const (
 	maxZoneName = 220
 )
 
-// fieldError is an invalid value in a zone.
+// fieldError is an invalid value in a zone, with its key in the file that Load reads.
 type fieldError struct {
 	key, problem string
 }

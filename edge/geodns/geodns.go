@@ -2,6 +2,7 @@ package geodns
 
 import (
 	"bytes"
+	"cmp"
 	"embed"
 	"errors"
 	"fmt"
@@ -23,6 +24,12 @@ type Region struct {
 	Addresses []netip.Addr
 }
 
+// isOnEarth reports whether the coordinates are valid. NaN is not.
+func (r Region) isOnEarth() bool { return r.Lat >= -90 && r.Lat <= 90 && r.Lon >= -180 && r.Lon <= 180 }
+
+// DefaultDatabase is where geoipupdate installs the GeoIP database.
+const DefaultDatabase = "/var/lib/GeoIP/GeoLite2-City.mmdb"
+
 // NameServer is a server that the zone is delegated to.
 type NameServer struct {
 	Name      string
@@ -38,10 +45,12 @@ type Zone struct {
 	// Check is the URL of the health check, which PowerDNS requests at each address: 200 means ready. "" means
 	// https://NAME/readyz. The shared name uses SharedCheck.
 	Check    string
-	Database string // the GeoIP database, in MaxMind's format (mmdb)
+	Database string // the GeoIP database, in MaxMind's format (mmdb); "" means DefaultDatabase
 	Regions  []Region
 
 	File string // the file of the zone, set by Write
+
+	source string // the file that Load has read, if any
 }
 
 // ParseRegion reads a region from its name, its coordinates and addresses, such as "eu-west 53.35,-6.26 203.0.113.7
@@ -62,8 +71,7 @@ func ParseRegion(s string) (Region, error) {
 	var err, err2 error
 	r.Lat, err = strconv.ParseFloat(lat, 64)
 	r.Lon, err2 = strconv.ParseFloat(lon, 64)
-	isOnEarth := r.Lat >= -90 && r.Lat <= 90 && r.Lon >= -180 && r.Lon <= 180 // false for NaN
-	if err != nil || err2 != nil || !isOnEarth {
+	if err != nil || err2 != nil || !r.isOnEarth() {
 		return Region{}, fmt.Errorf("%q: want latitude and longitude in degrees, such as 53.35,-6.26", words[1])
 	}
 
@@ -100,6 +108,7 @@ func (z Zone) Write(dir string) (files []string, err error) {
 	if z.Check == "" {
 		z.Check = "https://" + z.Name + "/readyz"
 	}
+	z.Database = cmp.Or(z.Database, DefaultDatabase)
 	if err := errors.Join(z.check()...); err != nil {
 		return nil, err
 	}
@@ -112,6 +121,11 @@ func (z Zone) Write(dir string) (files []string, err error) {
 	}
 
 	z.File = filepath.Join(dir, z.Name+".yaml")
+	if z.isSource(z.File) {
+		return nil, fmt.Errorf("the zone would overwrite %s: want another name for that file, such as geodns.yaml",
+			z.source)
+	}
+
 	outputs := []struct{ name, template string }{
 		{z.File, "zone.tmpl"},
 		{filepath.Join(dir, z.Name+".conf"), "settings.tmpl"},
