@@ -13,9 +13,9 @@ metadata:
 spec:
   type: parley
   connectionDetails:
-    # One-way network latency between regions (half the round-trip time). It is configured rather than measured, so that
-    # a network detour counts as slow. For a new region, add a line with its latency to each region above. A value
-    # applies to both directions unless the reverse direction is also listed.
+    # One-way network latency between regions (half the round-trip time). It is fixed here, so that a network detour
+    # counts as slow. After adding a region, run `parley slo objectives --measured --update FILE`. A value applies to
+    # both directions unless the reverse direction is also listed.
     one_way:
       us-east: { eu-west: 35ms, ap-south: 93ms }
       eu-west: { ap-south: 60ms }

@@ -59,19 +59,6 @@ its prices for traffic. Each error is printed on its own line. Without FILE, pri
 	}
 }
 
-func newSLOObjectives() *cobra.Command {
-	return &cobra.Command{
-		Use:     "objectives",
-		Short:   "Print the built-in objectives file, to use as a template",
-		Example: "  parley slo objectives > slo.yaml",
-		Args:    cobra.NoArgs,
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := cmd.OutOrStdout().Write(config.SLO())
-			return err
-		},
-	}
-}
-
 func printObjectives(out io.Writer, o *config.Objectives) error {
 	w := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprint(w, "OBJECTIVE\tFROM\tTO\tTARGET\tWITHIN\tWINDOW\n")

@@ -72,6 +72,9 @@ type LinkStatus struct {
 	// NotProbed says why this region's latest probes of it were skipped.
 	NotProbed string `json:"not_probed,omitempty"`
 
+	// DirectRoundTripMS is the smoothed round trip without a detour. It is 0 if unknown, as with an earlier version.
+	DirectRoundTripMS float64 `json:"direct_round_trip_ms,omitempty"`
+
 	Congested         bool `json:"congested,omitempty"`
 	DropsLargePackets bool `json:"drops_large_packets,omitempty"`
 
@@ -211,7 +214,9 @@ func (b *Backend) checkDatabase(ctx context.Context, s *Status) {
 
 func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 	all := []LinkStatus{}
-	for _, l := range b.Links.Statuses(ctx) {
+	statuses := b.Links.Statuses(ctx)
+	direct := b.Links.RoundTrips()
+	for _, l := range statuses {
 		s := LinkStatus{Region: l.Region, Node: l.Node, URL: l.URL, Via: l.Via}
 		s.Congested, s.DropsLargePackets = l.IsCongested, l.DropsLargePackets
 		s.LossPercent = l.LossPercent
@@ -219,6 +224,7 @@ func (b *Backend) linkStatuses(ctx context.Context) []LinkStatus {
 		s.HasSendHook = l.HasSendHook
 		s.EntryVersion = b.Links.Info(l.Region).Version
 		s.RoundTripMS = float64(l.RoundTrip.Microseconds()) / 1000
+		s.DirectRoundTripMS = float64(direct[l.Region].Microseconds()) / 1000
 		if l.Err != nil {
 			s.Why = l.Err.Error()
 		} else {
