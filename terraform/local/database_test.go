@@ -39,11 +39,10 @@ func TestEachRegionKeepsItsHistoryInItsOwnDatabase(t *testing.T) {
 	w := newWorld(t)
 	t.Setenv("TF_CLI_ARGS_apply", "-no-color")
 	t.Setenv("TF_VAR_program", w.dir+"/parley")
-	const here = `cd "$0/terraform/local"` + "\n"
-	t.Cleanup(func() { w.shell(here + "if [ -e world ]; then ./nodes end; fi") })
+	t.Cleanup(func() { w.shell(inModule + "if [ -e world ]; then ./nodes end; fi") })
 
 	// us-east has history before it gets its database, and the other regions begin with theirs.
-	w.shell(here + `terraform init; terraform workspace new us-east
+	w.shell(inModule + `terraform init; terraform workspace new us-east
 terraform apply -auto-approve -var 'regions={us-east=101}'`)
 	ann := w.connect("ann", 101)
 	private, err := ann.Create(t.Context(), wire.Create{Kind: event.ConvRoom, Name: "private"})
@@ -57,12 +56,12 @@ terraform apply -auto-approve -var 'regions={us-east=101}'`)
 	w.awaitMessages("us-east|mine", "us-east|ours", "eu-west|ours")
 
 	// A forgotten variable takes no database away.
-	const first = here + "terraform workspace select us-east\n"
+	const first = inModule + "terraform workspace select us-east\n"
 	require.Contains(t, w.shell(first+"! terraform apply -auto-approve -var databases=false 2>&1"),
 		"us-east has a database")
 
 	// The database comes back with its region after a power failure.
-	w.shell(here + `kill -9 $(cat world/us-east-*/pid)
+	w.shell(inModule + `kill -9 $(cat world/us-east-*/pid)
 pid=$(head -n 1 world/databases/us-east/data/postmaster.pid)
 kill -QUIT "$pid"; tail --pid "$pid" -f /dev/null`)
 	w.follow("**Restart a whole region,**")
@@ -78,7 +77,7 @@ kill -QUIT "$pid"; tail --pid "$pid" -f /dev/null`)
 	w.awaitMessages("ap-south|mine", "ap-south|ours", "ap-south|back", "eu-west|ours")
 
 	// Users who can't move keep their history.
-	w.shell(here + "terraform workspace select eu-west; terraform destroy -auto-approve")
+	w.shell(inModule + "terraform workspace select eu-west; terraform destroy -auto-approve")
 	kept, err := filepath.EvalSymlinks(w.dir + "/terraform/local/world/databases/eu-west/data")
 	require.NoError(t, err)
 	require.NoFileExists(t, kept+"/postmaster.pid")

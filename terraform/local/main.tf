@@ -17,6 +17,8 @@ locals {
   extra_voters = [for i in range(var.voters) : "${local.region}-${i + 1}" if i >= 3]
   first_admin  = "http://127.${lookup(var.regions, local.region, 0)}.0.1:9080"
 
+  standby = lookup(var.standbys, local.region, null)
+
   database_address = "127.${lookup(var.regions, local.region, 0)}.0.1:15432"
   store_url        = var.databases ? "postgres://parley@${local.database_address}/parley?pool_max_conns=4" : null
 }
@@ -29,6 +31,9 @@ module "config" {
   links  = { for region in local.others : region => [for address in values(local.voters[region]) : "${address}:7946"] }
   shards = var.shards
   secure = false
+
+  standby  = local.standby
+  settings = var.settings
 
   store_url  = local.store_url
   store_zone = var.databases ? local.region : null
@@ -57,6 +62,11 @@ resource "terraform_data" "configuration" {
     precondition {
       condition     = var.edges == 0 || var.voters > 1
       error_message = "A region with additional nodes must have at least three voters, because a single voter does not discover other nodes."
+    }
+
+    precondition {
+      condition     = local.standby == null ? true : contains(local.others, local.standby)
+      error_message = "The standby of ${local.region} in standbys must be another one of the regions."
     }
 
     precondition {
@@ -98,8 +108,16 @@ resource "terraform_data" "node" {
   }
 
   provisioner "local-exec" {
-    command     = "${self.input.script} start"
-    environment = { DIR = self.input.dir, PARLEY = self.input.program, REGION = self.input.region, NODE = self.input.node, ADDRESS = self.input.address }
+    command = "${self.input.script} start"
+
+    environment = {
+      DIR              = self.input.dir
+      PARLEY           = self.input.program
+      REGION           = self.input.region
+      NODE             = self.input.node
+      ADDRESS          = self.input.address
+      STARTUP_SETTINGS = local.startup_settings
+    }
   }
 
   provisioner "local-exec" {
@@ -122,7 +140,7 @@ resource "terraform_data" "ready" {
 # Makes new nodes voters.
 resource "terraform_data" "add_voters" {
   count            = min(1, length(local.extra_voters))
-  depends_on       = [terraform_data.ready, terraform_data.remove_voter]
+  depends_on       = [terraform_data.restart, terraform_data.remove_voter]
   triggers_replace = [local.extra_voters]
 
   provisioner "local-exec" {
@@ -135,6 +153,8 @@ resource "terraform_data" "add_voters" {
       NODES  = local.addresses
       ADMIN  = local.first_admin
       VOTERS = join(" ", local.extra_voters)
+
+      STARTUP_SETTINGS = local.startup_settings
     }
   }
 }
@@ -161,7 +181,7 @@ resource "terraform_data" "remove_voter" {
 
 # Before anything else goes, the people do.
 resource "terraform_data" "people" {
-  depends_on = [terraform_data.ready, terraform_data.remove_voter]
+  depends_on = [terraform_data.ready, terraform_data.remove_voter, terraform_data.remove_targets]
 
   input = {
     script  = abspath("${path.module}/nodes")

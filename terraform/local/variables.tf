@@ -31,6 +31,41 @@ variable "databases" {
   default     = false
 }
 
+variable "standbys" {
+  description = "The standby of each region that has one, such as { ap-south = \"eu-west\" }. A change restarts that region's nodes, one at a time."
+  type        = map(string)
+  default     = {}
+}
+
+variable "settings" {
+  description = "Additional settings for all nodes, as in the configuration, such as { homes = { follow_users = true } }. Nodes restart one at a time if a reload can't apply a change."
+  type        = any
+  default     = {}
+}
+
+variable "zone" {
+  description = "The shared name in the GeoDNS zone."
+  type        = string
+  default     = "chat.parley.test"
+}
+
+variable "coordinates" {
+  description = "Latitude and longitude of regions for GeoDNS, such as { af-south = [-33.92, 18.42] }. The regions in README.md have defaults, and any other is at 0, 0."
+  type        = map(tuple([number, number]))
+  default     = {}
+
+  validation {
+    condition     = alltrue([for at in values(var.coordinates) : abs(at[0]) <= 90 && abs(at[1]) <= 180])
+    error_message = "Each latitude must be from -90 to 90, and each longitude from -180 to 180."
+  }
+}
+
+variable "geoip_database" {
+  description = "The GeoIP database that PowerDNS reads. Applying doesn't need it."
+  type        = string
+  default     = "/var/lib/GeoIP/GeoLite2-City.mmdb"
+}
+
 variable "shards" {
   description = "Number of commit log shards. Must be the same in all regions, and cannot be changed."
   type        = number
