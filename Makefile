@@ -319,6 +319,10 @@ check-terraform: ## add and remove a region under traffic with Terraform
 	done
 	$(SLOW) check-terraform -race
 
+.PHONY: check-operations
+check-operations: ## add, drain, lose and remove a region with Terraform, PowerDNS and Prometheus, and check the report (5 minutes)
+	$(SLOW) check-operations -timeout 15m
+
 .PHONY: check-aws
 check-aws: ## add, upgrade, grow and remove regions with OpenTofu against an AWS emulator (35 minutes, as root on Linux)
 	$(SLOW) check-aws -timeout 60m -parallel 3

@@ -130,3 +130,11 @@ func (s *Server) Expect(name, network string, want []string, kinds ...uint16) {
 		require.Equal(c, want, got)
 	}, 20*time.Second, 50*time.Millisecond, "%s for %s", name, network)
 }
+
+// Reload makes the server read its zone again.
+func (s *Server) Reload() {
+	s.t.Helper()
+	//nolint:gosec // the test's own directory
+	out, err := exec.CommandContext(s.t.Context(), "pdns_control", "--config-dir="+s.home, "reload").CombinedOutput()
+	require.NoError(s.t, err, "%s", out)
+}

@@ -69,7 +69,8 @@ var Programs = []Program{
 	{Name: "fcm-modules", NPM: "region/notify/examples/fcm", Only: "check-notifications"},
 
 	{Name: "haproxy", Debian: "haproxy", Only: "check-servers"},
-	{Name: "pdns_server", Debian: "pdns-server", Only: "check-servers"},
+	{Name: "pdns_server", Debian: "pdns-server", Only: "check-operations check-servers"},
+	{Name: "pdns_control", Debian: "pdns-server", Only: "check-operations"},
 	{
 		Name:   "nginx-stream",
 		Glob:   "/usr/lib/nginx/modules/ngx_stream_module.so",
@@ -81,7 +82,7 @@ var Programs = []Program{
 		Name:   "pdns-geoip",
 		Glob:   "/usr/lib/*/pdns/libgeoipbackend.so",
 		Debian: "pdns-backend-geoip",
-		Only:   "check-servers",
+		Only:   "check-operations check-servers",
 	},
 
 	{Name: "firefox-esr", Debian: "firefox-esr", Only: "check-engines"},
@@ -99,7 +100,7 @@ var Programs = []Program{
 	{Name: "mkfs.ext4", Debian: "e2fsprogs", Only: "check-disk check-reports check-systemd"},
 	{Name: "mmdebstrap", Debian: "mmdebstrap", Only: "check-systemd"},
 	{Name: "nft", Debian: "nftables", Only: "check-narrow check-reports"},
-	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-pages check-slo"},
+	{Name: "prometheus", Debian: "prometheus", Only: "check-incidents check-operations check-pages check-slo"},
 	{Name: "qemu-system-x86_64", Debian: "qemu-system-x86", Only: "check-systemd"},
 	{Name: "ssh-keygen", Debian: "openssh-client", Only: "check-aws check-systemd"},
 	{Name: "strace", Debian: "strace", Only: "check-disk check-incidents"},
@@ -123,7 +124,7 @@ var Programs = []Program{
 	{Name: "kubectl", Conda: kubernetes, Only: "check-kubernetes"},
 	{Name: "mailpit", Conda: "mailpit", Only: "check-notifications"},
 	// The oldest that the modules allow.
-	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-terraform"},
+	{Name: "terraform", Conda: "terraform=1.5.7", Only: "check-aws check-operations check-terraform"},
 	{
 		Name:  "terraform-provider-aws",
 		Glob:  ".tools/conda/plugins/*/hashicorp/aws/*/*/terraform-provider-aws_v*",
