@@ -7,7 +7,7 @@ groups:
         expr: label_replace(max by (region) (parley_ready), "from", "$1", "region", "(.*)")
       - record: parley:region_up
         expr: |-
-          max by (region) (parley_ready)
+          max by (region) (parley_ready or label_replace(parley_standby_serving * on (region, node) group_left max by (region, node) (parley_ready) == 1, "region", "$1", "name", "(.+)"))
           or
           (0 * (max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
           or
@@ -172,7 +172,9 @@ groups:
     interval: 30s
     rules:
       - alert: ParleyShardUnderReplicated
-        expr: max by (region, shard) (parley_shard_replicas) < on (region) group_left max by (region) (parley_placement_replicas)
+        expr: |-
+          (max by (region, shard) (parley_shard_replicas) < on (region) group_left max by (region) (parley_placement_replicas))
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 10m
         labels:
           severity: ticket
@@ -182,10 +184,11 @@ groups:
           summary: "Shard {{ $labels.shard }} in {{ $labels.region }} is under-replicated: {{ $value }} replicas are up"
       - alert: ParleyVoterBehind
         expr: |-
-          parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset 2m)
+          (parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset 2m)
           and on (region, node, shard) parley_shard_votes == 1
           or
-          (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2
+          (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 3m
         labels:
           severity: ticket
@@ -194,7 +197,10 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyvoterbehind"
           summary: "{{ $labels.node }} is minutes behind on shard {{ $labels.shard }}"
       - alert: ParleyLinkDetour
-        expr: max by (region, to) (parley_link_detour) == 1
+        expr: |-
+          (max by (region, to) (parley_link_detour) == 1)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
+          unless on (to) min by (to) (label_replace(parley_region_drained, "to", "$1", "name", "(.+)")) == 1
         for: 5m
         labels:
           severity: ticket
@@ -203,7 +209,10 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkdetour"
           summary: "{{ $labels.region }} can only reach {{ $labels.to }} through a detour"
       - alert: ParleyLinkBehind
-        expr: min by (region, to) (parley_link_lag_rows) > 1000
+        expr: |-
+          (min by (region, to) (parley_link_lag_rows) > 1000)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
+          unless on (to) min by (to) (label_replace(parley_region_drained, "to", "$1", "name", "(.+)")) == 1
         for: 5m
         labels:
           severity: ticket
@@ -211,6 +220,15 @@ groups:
           description: Replication is not keeping up with the other region's commit log.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleylinkbehind"
           summary: "{{ $labels.region }} is {{ $value }} rows behind {{ $labels.to }}"
+      - alert: ParleyRegionDrained
+        expr: min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
+        for: 1d
+        labels:
+          severity: ticket
+        annotations:
+          description: Its alerts are muted, and homes don't follow users. Run parley status to see who drained it.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyregiondrained"
+          summary: "{{ $labels.region }} has been drained for a day"
       - alert: ParleyDefect
         expr: sum by (region, node) (rate(parley_refusals_total{code="internal"}[5m])) > 0
         labels:
@@ -412,6 +430,7 @@ groups:
           )
           unless on (region) ALERTS{alertname="ParleyLinkDown", alertstate="firing"}
           unless on () ALERTS{alertname="ParleyNoLeader", alertstate="firing"}
+          unless on () (parley_link_up == 0 and on (to) min by (to) (label_replace(parley_region_drained, "to", "$1", "name", "(.+)")) == 1)
         for: 20m
         labels:
           severity: ticket
@@ -423,7 +442,9 @@ groups:
     interval: 5s
     rules:
       - alert: ParleyNodeNotReady
-        expr: parley_ready == 0
+        expr: |-
+          (parley_ready == 0)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 1m
         labels:
           severity: page
@@ -433,10 +454,11 @@ groups:
           summary: "{{ $labels.node }} is not ready and is not serving clients"
       - alert: ParleyNodeGone
         expr: |-
-          max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
+          (max by (region, node) (label_replace(parley_voter_up, "node", "$1", "voter", "(.*)")) == 0
           or
           max by (region, node) (
-            (last_over_time(parley_ready[1d]) or last_over_time(parley_build_info[1d])) and on (job, instance) up == 0)
+            (last_over_time(parley_ready[1d]) or last_over_time(parley_build_info[1d])) and on (job, instance) up == 0))
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 2m
         labels:
           severity: page
@@ -446,9 +468,10 @@ groups:
           summary: "{{ $labels.node }} in {{ $labels.region }} is not responding"
       - alert: ParleyRegionGone
         expr: |-
-          max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
+          (max by (region) (label_replace(parley_link_up, "region", "$1", "to", "(.+)")) == 0 unless on (region) parley_ready
           or
-          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready
+          max by (region) (last_over_time(parley_ready[1d])) unless on () parley_ready)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 30s
         labels:
           severity: page
@@ -466,7 +489,9 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyallregionsgone"
           summary: Prometheus cannot reach any of the {{ $value }} regions
       - alert: ParleyProbesFailing
-        expr: parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0
+        expr: |-
+          (parley:probes_failed:ratio5m > 0.3 unless min_over_time(parley:region_up[5m]) == 0)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 1m
         labels:
           severity: page
@@ -476,11 +501,12 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the probes of {{ $labels.region }} are failing"
       - alert: ParleyNoLeader
         expr: |-
-          sum by (region, shard) (parley_shard_leader) < 1
+          (sum by (region, shard) (parley_shard_leader) < 1
           or
           max by (region, shard) (parley_shard_replicas) == 0
           or
-          min by (region, shard) (parley_feed_silent_seconds) > 5 unless on (region, shard) parley_shard_leader
+          min by (region, shard) (parley_feed_silent_seconds) > 5 unless on (region, shard) parley_shard_leader)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 30s
         labels:
           severity: page
@@ -506,7 +532,9 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleytwocommitlogs"
           summary: "{{ $labels.node }} and {{ $labels.other }} in {{ $labels.region }} have different commit logs"
       - alert: ParleyFeedSilent
-        expr: parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0
+        expr: |-
+          (parley_feed_silent_seconds > 5 and on (region, shard) sum by (region, shard) (parley_shard_leader) > 0)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 30s
         labels:
           severity: page
@@ -515,7 +543,10 @@ groups:
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyfeedsilent"
           summary: "{{ $labels.node }} is not receiving data from shard {{ $labels.shard }}"
       - alert: ParleyLinkDown
-        expr: max by (region, to) (parley_link_up) == 0
+        expr: |-
+          (max by (region, to) (parley_link_up) == 0)
+          unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
+          unless on (to) min by (to) (label_replace(parley_region_drained, "to", "$1", "name", "(.+)")) == 1
         for: 1m
         labels:
           severity: page
