@@ -185,8 +185,8 @@ type watchedRegion struct {
 	answeredAt time.Time // when the region last answered, or a check last waited behind its data
 	askedAt    time.Time // when the latest check began
 	isSilent   bool      // it has not answered that check
-	// remoteRows and localRows are the last rows of both regions' logs when a handover became due, by shard. Each region
-	// must have read the other region's rows before the users change sides. Nil while no handover is due.
+	// remoteRows and localRows are the last rows of both regions' logs when a handover became due, by shard. Each
+	// region must have read the other region's rows before the users change sides. Nil while no handover is due.
 	remoteRows, localRows []uint64
 }
 

@@ -35,6 +35,7 @@ func (p *Peers) LearnLostLogs(ctx context.Context, stored *logpb.Roster) error {
 		return nil
 	}
 
-	_, err := p.shards[0].Execute(ctx, &logpb.Command{RecordRegion: &logpb.RegionRecord{Region: p.name, LostLogs: named}})
+	record := &logpb.RegionRecord{Region: p.name, LostLogs: named}
+	_, err := p.shards[0].Execute(ctx, &logpb.Command{RecordRegion: record})
 	return err
 }

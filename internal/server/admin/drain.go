@@ -56,7 +56,8 @@ func (b *Backend) drain(ctx context.Context, req DrainRequest) (none struct{}, _
 	switch {
 	case req.DNSWaitSeconds < 0 || req.DNSWaitSeconds > maxDNSWait.Seconds():
 		return none, fmt.Errorf("dns_wait_seconds: %v: want 0 to %v", req.DNSWaitSeconds, maxDNSWait.Seconds())
-	case utf8.RuneCountInString(req.Reason) > state.MaxDrainReason || strings.ContainsFunc(req.Reason, escape.IsControl):
+	case utf8.RuneCountInString(req.Reason) > state.MaxDrainReason,
+		strings.ContainsFunc(req.Reason, escape.IsControl):
 		return none, fmt.Errorf("reason: want one line of at most %d characters", state.MaxDrainReason)
 	}
 	if err := b.checkClock(); err != nil {

@@ -209,7 +209,8 @@ func (c *drainCheck) checkStandby(ctx context.Context) {
 	case lack == nil:
 		addClause(&c.Pending, "%s doesn't say how much history it lacks", standby)
 	case lack.Why != "":
-		addClause(&c.Pending, "conversations whose history %s can't copy: %d: %s", standby, lack.Conversations, lack.Why)
+		addClause(&c.Pending, "conversations whose history %s can't copy: %d: %s",
+			standby, lack.Conversations, lack.Why)
 	case lack.Conversations > 0:
 		addClause(&c.Pending, "conversations whose history %s is still copying: %d", standby, lack.Conversations)
 	}

@@ -62,7 +62,7 @@ func (b *Backend) moveCandidates(ctx context.Context, req RehomeRequest) (MoveCa
 		return MoveCandidates{}, fmt.Errorf("to: %s has no link to region %q: want one of %s",
 			b.RegionName, req.To, strings.Join(append(b.Links.Names(), b.RegionName), ", "))
 	}
-	if err := b.Region.Peers.CheckInService(req.To); err != nil && req.To != b.RegionName { // that only undoes something
+	if err := b.Region.Peers.CheckInService(req.To); err != nil && req.To != b.RegionName { // that is an undo
 		return MoveCandidates{}, fmt.Errorf("to: %w", err)
 	}
 	if req.User == "" {

@@ -19,7 +19,8 @@ func (n *Node) checkEdgeCertificate(host string) error {
 		return fmt.Errorf("the certificate in edge.tls expired at %s", cert.NotAfter.UTC().Format(time.RFC3339))
 	}
 	if now.Before(cert.NotBefore) {
-		return fmt.Errorf("the certificate in edge.tls is not valid until %s", cert.NotBefore.UTC().Format(time.RFC3339))
+		return fmt.Errorf("the certificate in edge.tls is not valid until %s",
+			cert.NotBefore.UTC().Format(time.RFC3339))
 	}
 
 	host = canonicalHost(host)

@@ -68,7 +68,8 @@ func drain(c *call) error {
 	})
 }
 
-// checkDrains checks that each region knows the drains, and passes the DNS check unless it is drained and others aren't.
+// checkDrains checks that each region knows the drains, and passes the DNS check unless it is drained while
+// others aren't.
 func (r *run) checkDrains(ctx context.Context) (all []Violation) {
 	want := slices.Sorted(maps.Keys(r.faults.drained))
 	for _, region := range r.world.Regions {

@@ -60,7 +60,8 @@ func (r *region) checkWithdrawn(ctx context.Context) error {
 
 			_ = response.Body.Close() // only the status matters
 			if response.StatusCode != want {
-				return fmt.Errorf("%s answers %s with %s during its drain, want %d", n.Name, path, response.Status, want)
+				return fmt.Errorf("%s answers %s with %s during its drain, want %d",
+					n.Name, path, response.Status, want)
 			}
 		}
 	}

@@ -25,7 +25,7 @@ func (t *txn) setDrain(x *logpb.Drain) (Result, error) {
 		return Result{}, err
 	}
 	if !isKnown {
-		return refuse(NotFound, "region: %.70q: want a region that has been linked to %s", x.GetRegion(), t.s.region), nil
+		return refuse(NotFound, "region: %.70q: want a region that was linked to %s", x.GetRegion(), t.s.region), nil
 	}
 
 	old := record.GetDrain()
