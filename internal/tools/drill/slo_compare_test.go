@@ -57,7 +57,7 @@ var incidentKinds = map[string]string{
 	"drop": slo.KindNodeCutOff, "deaf": slo.KindNodeCutOff, "partial": slo.KindNodeCutOff,
 	"pause": slo.KindNodeHung, "loss": slo.KindPacketLoss, "disk": slo.KindDisk, "clock": slo.KindClock,
 	"database": slo.KindDatabase, "restart": slo.KindDrain, "voters": slo.KindDrain,
-	"majority": slo.KindOutage, "region": slo.KindOutage, "power": slo.KindOutage,
+	"majority": slo.KindOutage, "region": slo.KindOutage, "power": slo.KindOutage, "drain": slo.KindOutage,
 	"cut": slo.KindLinkDown, "one-way": slo.KindLinkDown, "isolate": slo.KindLinkDown,
 	"slow": slo.KindLinkSlow, "narrow": slo.KindLinkSlow, "flap": slo.KindLinkFlapping,
 }
