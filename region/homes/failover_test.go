@@ -54,7 +54,7 @@ func TestStandbyTakesOverAfterTheConfiguredSilence(t *testing.T) {
 		r := newFailovers("bb", nil, link).local
 		takesOver := func(w *watchedRegion, within time.Duration) bool {
 			for end := time.Now().Add(within); time.Now().Before(end); {
-				if w.shouldServe(t.Context(), false, after) {
+				if w.shouldServe(t.Context(), false, false, after) {
 					return true
 				}
 				time.Sleep(w.nextCheck(after)) // virtual time
@@ -110,7 +110,7 @@ func TestStandbyTakesOverFromALeaderlessShardBehindACongestedLink(t *testing.T) 
 			clocktest.Bubble(t, func(t *testing.T) {
 				start := time.Now()
 				w := newWatchedRegion(newFailovers("bb", nil, &leaderlessLink{isRefused: isRefused}).local, "aa")
-				for !w.shouldServe(t.Context(), false, after) {
+				for !w.shouldServe(t.Context(), false, false, after) {
 					require.Less(t, time.Since(start), after, "a check has failed after the configured silence")
 					time.Sleep(w.nextCheck(after)) // virtual time
 				}
@@ -153,7 +153,7 @@ func TestStandbyWaitsForADetourAndOneCheckThroughIt(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		link := &reroutedLink{settledAt: time.Now().Add(4100 * time.Millisecond)}
 		w := newWatchedRegion(newFailovers("bb", nil, link).local, "aa")
-		for !w.shouldServe(t.Context(), false, after) {
+		for !w.shouldServe(t.Context(), false, false, after) {
 			time.Sleep(w.nextCheck(after)) // virtual time
 		}
 		require.WithinRange(t, w.askedAt, link.settledAt, link.settledAt.Add(pendingInterval))

@@ -33,6 +33,7 @@ func newFixture(t *testing.T) *fixture {
 	f.addReplica()
 	f.addBlock()
 	f.execute(&logpb.Command{ExportPosition: &logpb.ExportPosition{Target: "kafka", Row: 2}})
+	f.execute(&logpb.Command{ListNode: &logpb.ListedNode{Name: "a", Address: "10.1.0.1:9081"}})
 	f.execute(&logpb.Command{TrimContent: &logpb.TrimContent{Upto: 1, Before: 1}})
 	f.execute(&logpb.Command{SetKeysInUse: &logpb.KeysInUse{Revision: 1, Primary: 7, Previous: []uint32{0}}})
 	f.execute(&logpb.Command{SetPlacement: &logpb.Placement{
