@@ -89,6 +89,7 @@ func startOperations(t *testing.T) *operations {
 	o.setRegions("us-east = 101, eu-west = 102")
 	o.terraform("apply", "us-east", "eu-west")
 	o.dns = powerdnstest.Start(t, o.path("dns/pdns.d"))
+	o.dns.AwaitChecked(sharedName, usEast, euWest)
 	o.expectAnswer(mumbai, euWest)
 	rules := o.parley(t, "slo", "rules", "--shorten", "6", "--objectives", objectives)
 	o.prometheus = startPrometheus(t, rules, adminURL+"/targets")

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -72,19 +73,41 @@ func Start(t testing.TB, dir string) *Server {
 	}
 	require.NoError(t, os.WriteFile(filepath.Join(home, "pdns.conf"), []byte(strings.Join(settings, "\n")), 0o600))
 
-	var log strings.Builder
+	log, err := os.Create(s.logFile())
+	require.NoError(t, err)
+	defer log.Close() // the server has its own descriptor
+
 	//nolint:gosec // the test's own directory
 	cmd := exec.CommandContext(t.Context(), "pdns_server", "--config-dir="+home, "--daemon=no", "--guardian=no",
 		"--write-pid=no", "--disable-syslog")
-	cmd.Stdout, cmd.Stderr = &log, &log
+	cmd.Stdout, cmd.Stderr = log, log
 	require.NoError(t, cmd.Start())
 	t.Cleanup(func() {
 		_ = cmd.Wait() // killed
 		if t.Failed() {
-			t.Log(&log)
+			text, err := os.ReadFile(s.logFile())
+			assert.NoError(t, err)
+			t.Log(string(text))
 		}
 	})
 	return s
+}
+
+func (s *Server) logFile() string { return filepath.Join(s.home, "log") }
+
+// AwaitChecked waits until some addresses of a name have passed their first check of the shared name. Until then,
+// answers depend on which checks finish first.
+func (s *Server) AwaitChecked(name string, addresses ...string) {
+	s.t.Helper()
+	require.EventuallyWithT(s.t, func(c *assert.CollectT) {
+		_, err := s.Query(s.t.Context(), name, "0.0.0.0", dns.TypeA) // the first query starts the checks
+		require.NoError(c, err)
+		text, err := os.ReadFile(s.logFile())
+		require.NoError(c, err)
+		for _, address := range addresses {
+			require.Regexp(c, regexp.QuoteMeta(address)+` UP for URL \S+\?dns`, string(text))
+		}
+	}, 20*time.Second, 50*time.Millisecond)
 }
 
 // Query asks for a name's records for a client's network. Any response code but NOERROR is an error.
