@@ -2,11 +2,11 @@ package latency
 
 import (
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -35,7 +35,7 @@ func TestEventsThatAStandbyDeliveredAreNotCounted(t *testing.T) {
 		"it was lost while it serves": {before: []answer{{isActive: true, since: -90 * s, silent: -50 * s}}, want: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
+			clocktest.Bubble(t, func(t *testing.T) {
 				d := newTestCollector(t, "a")
 				arrival := d.now
 				wait := func(duration time.Duration, answers []answer) int {
@@ -50,7 +50,7 @@ func TestEventsThatAStandbyDeliveredAreNotCounted(t *testing.T) {
 						}
 						d.recorder.standby.update("us-east", info)
 					}
-					time.Sleep(duration)
+					time.Sleep(duration) // virtual time
 					d.now = d.now.Add(duration)
 					times, _ := d.counted()
 					return len(times)
@@ -71,12 +71,12 @@ func TestEventsThatAStandbyDeliveredAreNotCounted(t *testing.T) {
 }
 
 func TestLongTakeoverIsRecordedDayByDay(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
 		rec := newTally(t)
 		l := takeoverLog{recorder: rec, ongoing: make(map[takeover]takeoverRecord)}
 		for lasted := time.Hour; lasted < 30*time.Hour; lasted += time.Hour {
 			l.update(map[takeover]time.Duration{{"eu-west", "ap-south"}: lasted})
-			time.Sleep(time.Hour)
+			time.Sleep(time.Hour) // virtual time
 		}
 		l.update(nil)
 

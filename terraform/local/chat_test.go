@@ -143,8 +143,8 @@ func (c *chat) send(name string, user *client.Client, text string) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	_, err := user.Send(ctx, wire.Send{Conv: c.room, Kind: event.KindMessage, Key: text, Text: text})
-	if t.Context().Err() == nil {
-		assert.NoError(t, err, text)
+	if err != nil && t.Context().Err() == nil {
+		t.Errorf("%s: %v", text, err)
 	}
 
 	c.mu.Lock()

@@ -95,7 +95,7 @@ func TestOutageOfALostRegionOutlastsItsRemovalAndRebuild(t *testing.T) {
 	withAndWithoutProbes(t, func(t *testing.T, w *world) {
 		time.Sleep(90 * time.Second) // virtual time, as in all of this test
 		w.cc.destroy()
-		time.Sleep(100 * time.Second)
+		time.Sleep(100 * time.Second) // virtual time
 		w.aa.removeLost("cc")
 		time.Sleep(30 * time.Second)
 		requireOnlyOutage(t, w.aa.sloReport(time.Hour), "cc", 100)
