@@ -75,10 +75,7 @@ func (b *Builder) silences(region string, records []slo.Incident) (silences span
 
 	var heard, missed []span
 	for _, witness := range b.witnesses(region) {
-		lost := spansWhere(records, func(i slo.Incident) bool {
-			return i.Kind == slo.KindLinkDown && i.Region == witness && i.Peer == region
-		}).closeGaps(staleAfter) // a node that restarts leaves a gap
-
+		lost := lostBy(witness, region, records)
 		down := spansWhere(records, func(i slo.Incident) bool {
 			return i.Region == witness && (i.Kind == slo.KindOutage || i.Kind == slo.KindRecovery)
 		})
@@ -99,6 +96,22 @@ func (b *Builder) silences(region string, records []slo.Incident) (silences span
 		}
 	}
 	return silences
+}
+
+// lostBy returns the times in which a witness had lost its link to a region. They include the gaps that the trouble of
+// a witness's node leaves in its records.
+func lostBy(witness, region string, records []slo.Incident) spans {
+	lost := spansWhere(records, func(i slo.Incident) bool {
+		return i.Kind == slo.KindLinkDown && i.Region == witness && i.Peer == region
+	})
+	troubles := spansWhere(records, func(i slo.Incident) bool { return i.Region == witness && i.Node != "" })
+
+	for _, gap := range lost.closeGaps(staleAfter).subtract(lost) {
+		if len(troubles.within(gap)) > 0 {
+			lost = union(append(lost, gap)...)
+		}
+	}
+	return lost.closeGaps(noticeSlack)
 }
 
 // spansWhere returns the time that the matching records cover.

@@ -22,6 +22,8 @@ func TestOutagesOfARemovedRegionComeFromItsWitnesses(t *testing.T) {
 	cut := func(witness string, from, to int) slo.Incident {
 		return record(witness, slo.KindLinkDown, "a", from, to)
 	}
+	crash := record("b", slo.KindNodeDown, "", 153, 170)
+	crash.Node = "b1"
 	planned, lost := slo.Removal("a", at(400)), slo.LostRemoval("a", at(400))
 
 	for name, c := range map[string]struct {
@@ -33,6 +35,16 @@ func TestOutagesOfARemovedRegionComeFromItsWitnesses(t *testing.T) {
 	}{
 		"an outage": {
 			records: []slo.Incident{cut("b", 100, 231), cut("c", 99, 230), planned},
+			want:    []string{"100-230"}, seconds: 400, down: 130,
+		},
+		"two outages in quick succession": {
+			records: []slo.Incident{
+				cut("b", 100, 150), cut("b", 162, 230), cut("c", 100, 150), cut("c", 162, 230), planned,
+			},
+			want: []string{"162-230", "100-150"}, seconds: 400, down: 118,
+		},
+		"a witness's node crashes": {
+			records: []slo.Incident{cut("b", 100, 150), crash, cut("b", 162, 230), cut("c", 100, 230), planned},
 			want:    []string{"100-230"}, seconds: 400, down: 130,
 		},
 		"one link": {records: []slo.Incident{cut("b", 100, 230), planned}, seconds: 400},
