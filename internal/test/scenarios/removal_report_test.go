@@ -97,19 +97,19 @@ func TestOutageOfALostRegionOutlastsItsRemovalAndRebuild(t *testing.T) {
 		w.cc.destroy()
 		time.Sleep(100 * time.Second) // virtual time
 		w.aa.removeLost("cc")
-		time.Sleep(30 * time.Second)
+		time.Sleep(30 * time.Second) // virtual time
 		requireOnlyOutage(t, w.aa.sloReport(time.Hour), "cc", 100)
 
 		w.unlink(w.cc, w.aa, w.bb)
-		time.Sleep(30 * time.Second)
+		time.Sleep(30 * time.Second) // virtual time
 		requireOnlyOutage(t, w.aa.sloReport(time.Hour), "cc", 100)
 
 		w.unlinked = nil
 		w.aa.restart()
 		w.bb.restart()
-		time.Sleep(30 * time.Second)
+		time.Sleep(30 * time.Second) // virtual time
 		w.cc.start()
-		time.Sleep(2 * time.Minute)
+		time.Sleep(2 * time.Minute) // virtual time
 
 		r := w.aa.sloReport(time.Hour)
 		requireOnlyOutage(t, r, "cc", 100)
@@ -118,7 +118,7 @@ func TestOutageOfALostRegionOutlastsItsRemovalAndRebuild(t *testing.T) {
 		require.NotNil(t, r.Removed[0].Rebuilt)
 
 		w.cc.stop()
-		time.Sleep(3 * time.Minute)
+		time.Sleep(3 * time.Minute) // virtual time
 		require.InDelta(t, 60, w.reportedDowntime("cc", time.Minute), 1, "the new region's outage is not the removal")
 	})
 }
@@ -127,15 +127,15 @@ func TestDowntimeOutlastsAPlannedRemoval(t *testing.T) {
 	withAndWithoutProbes(t, func(t *testing.T, w *world) {
 		time.Sleep(45 * time.Second) // virtual time, as in all of this test
 		w.cc.stop()
-		time.Sleep(130 * time.Second)
+		time.Sleep(130 * time.Second) // virtual time
 		w.cc.start()
-		time.Sleep(90 * time.Second)
+		time.Sleep(90 * time.Second) // virtual time
 		requireOnlyOutage(t, w.aa.sloReport(time.Hour), "cc", 130)
 
 		_, err := w.cc.removeRegion(admin.RemovalRequest{Region: "cc", To: "aa"})
 		require.NoError(t, err)
 		w.cc.stop()
-		time.Sleep(time.Minute)
+		time.Sleep(time.Minute) // virtual time
 		requireOnlyOutage(t, w.aa.sloReport(time.Hour), "cc", 130)
 
 		w.unlink(w.cc, w.aa, w.bb)
