@@ -271,7 +271,7 @@ test('a device without a network says nothing of the regions', async () => {
 test('leaves a region that a goaway omits, and returns once it passes the DNS check', async () => {
   const t = await away();
   t.ready = true;
-  await t.time.pass(60_000);
+  while (t.hosts().at(-1) !== 'us-east') await t.time.pass(1000);
   await t.online('us-east');
 
   t.ready = false;
@@ -279,8 +279,12 @@ test('leaves a region that a goaway omits, and returns once it passes the DNS ch
   await t.lose();
   assert.equal(t.hosts().at(-1), 'eu-west');
   await t.online('eu-west');
-  await t.time.pass(600_000);
+  for (let i = 0; i < 120; i++) await t.time.pass(1000);
   assert.equal(t.hosts().at(-1), 'eu-west');
+
+  t.ready = true;
+  for (let i = 0; i < 120 && t.hosts().at(-1) !== 'us-east'; i++) await t.time.pass(1000);
+  assert.equal(t.hosts().at(-1), 'us-east');
   t.connection.close();
 });
 
