@@ -320,7 +320,7 @@ check-terraform: ## add and remove a region under traffic with Terraform
 	$(SLOW) check-terraform -race
 
 .PHONY: check-operations
-check-operations: ## add, drain, lose and remove a region with Terraform, PowerDNS and Prometheus, and check the report (5 minutes)
+check-operations: ## add, drain, lose and remove a region with Terraform, PowerDNS and Prometheus, and check the report (3 minutes)
 	$(SLOW) check-operations -timeout 15m
 
 .PHONY: check-aws
