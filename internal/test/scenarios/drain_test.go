@@ -384,6 +384,7 @@ func TestDrainDoesNotPassToANewRegionWithTheName(t *testing.T) {
 func TestDrainRefusesBadRequests(t *testing.T) {
 	run(t, worldtest.Config{EntryVersions: map[string]uint32{"cc": state.VersionDrains - 1}}, func(t *testing.T, w *world) {
 		w.waitUntilListed("aa")
+		w.Eventually("aa knows the version of cc", func() bool { return w.aa.Peers.Info("cc").Version != 0 })
 		for want, request := range map[string]admin.DrainRequest{
 			`region: "zz": want one of bb, cc, aa`: {Region: "zz"},
 			"reason: want one line":                {Region: "aa", Reason: "a\x1b[2Jb"},
