@@ -51,7 +51,13 @@ func TestReleasedStorageIsKept(t *testing.T) {
 		t.Run("database", func(t *testing.T) {
 			dir := unpack(t, r)
 			require.NoError(t, os.RemoveAll(filepath.Join(dir, "data")))
-			startStorageNode(t, r, dir, database(t), "").awaitTranscript(r.transcript(t))
+			n := startStorageNode(t, r, dir, database(t), "")
+			if r.Entries < 4 { // the partition doesn't show whether its region is still running
+				until(t, func() string {
+					return parley(t, "admin", "adopt-database", "--yes", "--admin", n.adminURL).Failure()
+				})
+			}
+			n.awaitTranscript(r.transcript(t))
 		})
 	})
 }
