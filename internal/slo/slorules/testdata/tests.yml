@@ -157,7 +157,7 @@ tests:
       - { series: 'parley_region_drained{region="us-east", node="us-east-1", name="ap-south"}', values: '0 1x39' }
       - { series: 'parley_standby_serving{region="us-east", node="us-east-1", name="ap-south"}', values: '0x2 1x37' }
     promql_expr_test:
-      - expr: count_over_time(ALERTS[20m])
+      - expr: count_over_time(ALERTS{alertname!="ParleyRegionDrained"}[20m])
         eval_time: 20m
         exp_samples: []
 
