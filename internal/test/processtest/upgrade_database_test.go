@@ -164,7 +164,9 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 	old.nodes[0].end(os.Interrupt)
 	if len(history(t, old.database, "SELECT shard::text FROM records")) == 0 {
 		fresh.awaitStatus("if that region is gone, run parley admin adopt-database")
-		require.Empty(t, parley(t, "admin", "adopt-database", "--yes", "--admin", fresh.admin(0)).Failure())
+		until(t, func() string { // it refuses until the partition has been silent for a while
+			return parley(t, "admin", "adopt-database", "--yes", "--admin", fresh.admin(0)).Failure()
+		})
 	}
 	fresh.awaitHistory()
 }
