@@ -112,6 +112,7 @@ func TestVoterIsATargetUntilItIsRemovedAndStopped(t *testing.T) {
 			_, err := aa.nodes.Admin().Voters(w.ctx, admin.VotersChange{Remove: node})
 			require.NoError(t, err)
 		}
+		aa.waitForTargets("aa-1 aa-2 aa-3")
 		nodes[2].Stop()
 		aa.requireTargetsStay("aa-1 aa-2 aa-3")
 		remove("aa-3")
