@@ -263,6 +263,13 @@ func (w *watchedRegion) hasCaughtUp(ctx context.Context, at peers.Positions) boo
 		return false
 	}
 
+	for i, row := range w.remoteRows {
+		if at.LastRows[i] < row { // the region was recovered between two checks, and numbers its rows anew
+			w.remoteRows = nil
+			break
+		}
+	}
+
 	if w.remoteRows == nil {
 		localRows := make([]uint64, len(shards))
 		for i, sh := range shards {

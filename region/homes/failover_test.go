@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -159,4 +160,25 @@ func TestStandbyWaitsForADetourAndOneCheckThroughIt(t *testing.T) {
 		require.WithinRange(t, w.askedAt, link.settledAt, link.settledAt.Add(pendingInterval))
 		require.Less(t, link.checks, 20, "it does not spin meanwhile")
 	})
+}
+
+// A region that is recovered between two checks may never reach the rows of its former log.
+func TestUsersReturnToARegionThatWasRecoveredWhileItCaughtUp(t *testing.T) {
+	shards := regiontest.Open(t, 1, nil)
+	for _, batch := range []*logpb.ReplicationBatch{
+		{Origin: "bb.2", Reconciliation: &logpb.Reconciliation{Done: true}},
+		{Origin: "bb.2", Upto: 5},
+	} {
+		result, err := shards[0].Replicate(t.Context(), batch)
+		require.NoError(t, err)
+		require.Nil(t, result.Refusal)
+	}
+
+	w := newWatchedRegion(newFailovers("aa", shards, &watchedLink{}).local, "bb")
+	hasCaughtUp := func(lastRow uint64) bool {
+		return w.hasCaughtUp(t.Context(), peers.Positions{LastRows: []uint64{lastRow}, ReadRows: []uint64{1000}})
+	}
+	require.False(t, hasCaughtUp(500), "the former log")
+	require.False(t, hasCaughtUp(501))
+	require.True(t, hasCaughtUp(5), "the new log")
 }
