@@ -223,7 +223,10 @@ func (p *Peers) isUnused(name string) bool {
 // NoteUsers records whether a region that isn't linked has users, if that is news.
 func (p *Peers) NoteUsers(ctx context.Context, name string, hasUsers bool) error {
 	r := p.roster.Load()
-	if r == nil || !feature.UnusedRegions.IsIn(r.stored.GetVersion()) || p.isUnused(name) != hasUsers {
+	if r == nil || !feature.UnusedRegions.IsIn(r.stored.GetVersion()) {
+		return nil
+	}
+	if hadUsers := !slices.Contains(r.stored.GetWithoutUsers(), name); hadUsers == hasUsers {
 		return nil
 	}
 

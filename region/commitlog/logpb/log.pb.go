@@ -4117,13 +4117,14 @@ func (x *ListedNode) GetAddress() string {
 type Roster struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Records       []*RegionRecord        `protobuf:"bytes,1,rep,name=records,proto3" json:"records,omitempty"`
-	Known         []string               `protobuf:"bytes,2,rep,name=known,proto3" json:"known,omitempty"`                                     // the regions whose log has ever been read, or that have ever read this log
-	Reading       []string               `protobuf:"bytes,3,rep,name=reading,proto3" json:"reading,omitempty"`                                 // the regions that are reading this log now
-	Lost          []*RemovedRegion       `protobuf:"bytes,4,rep,name=lost,proto3" json:"lost,omitempty"`                                       // Meta.removed_regions
-	NewUsersHome  string                 `protobuf:"bytes,5,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"` // as in Meta
-	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                // of the entries that the shard writes
-	Unused        []string               `protobuf:"bytes,4700,rep,name=unused,proto3" json:"unused,omitempty"`                                // the regions whose log was never read here, and that last said they had no users
-	Nodes         []*NodeList            `protobuf:"bytes,4701,rep,name=nodes,proto3" json:"nodes,omitempty"`                                  // instead of the other fields, for the query node_lists
+	Known         []string               `protobuf:"bytes,2,rep,name=known,proto3" json:"known,omitempty"`                                      // the regions whose log has ever been read, or that have ever read this log
+	Reading       []string               `protobuf:"bytes,3,rep,name=reading,proto3" json:"reading,omitempty"`                                  // the regions that are reading this log now
+	Lost          []*RemovedRegion       `protobuf:"bytes,4,rep,name=lost,proto3" json:"lost,omitempty"`                                        // Meta.removed_regions
+	NewUsersHome  string                 `protobuf:"bytes,5,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`  // as in Meta
+	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                 // of the entries that the shard writes
+	Unused        []string               `protobuf:"bytes,4700,rep,name=unused,proto3" json:"unused,omitempty"`                                 // those of without_users whose log was never read here
+	Nodes         []*NodeList            `protobuf:"bytes,4701,rep,name=nodes,proto3" json:"nodes,omitempty"`                                   // instead of the other fields, for the query node_lists
+	WithoutUsers  []string               `protobuf:"bytes,4702,rep,name=without_users,json=withoutUsers,proto3" json:"without_users,omitempty"` // the regions that last said they had no users
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4210,6 +4211,13 @@ func (x *Roster) GetUnused() []string {
 func (x *Roster) GetNodes() []*NodeList {
 	if x != nil {
 		return x.Nodes
+	}
+	return nil
+}
+
+func (x *Roster) GetWithoutUsers() []string {
+	if x != nil {
+		return x.WithoutUsers
 	}
 	return nil
 }
@@ -9106,7 +9114,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"ListedNode\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x18\n" +
-	"\aaddress\x18\x02 \x01(\tR\aaddress\"\xaa\x02\n" +
+	"\aaddress\x18\x02 \x01(\tR\aaddress\"\xd0\x02\n" +
 	"\x06Roster\x125\n" +
 	"\arecords\x18\x01 \x03(\v2\x1b.parley.log.v1.RegionRecordR\arecords\x12\x14\n" +
 	"\x05known\x18\x02 \x03(\tR\x05known\x12\x18\n" +
@@ -9115,7 +9123,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0enew_users_home\x18\x05 \x01(\tR\fnewUsersHome\x12\x18\n" +
 	"\aversion\x18\x06 \x01(\rR\aversion\x12\x17\n" +
 	"\x06unused\x18\xdc$ \x03(\tR\x06unused\x12.\n" +
-	"\x05nodes\x18\xdd$ \x03(\v2\x17.parley.log.v1.NodeListR\x05nodes\"\xb2\x01\n" +
+	"\x05nodes\x18\xdd$ \x03(\v2\x17.parley.log.v1.NodeListR\x05nodes\x12$\n" +
+	"\rwithout_users\x18\xde$ \x03(\tR\fwithoutUsers\"\xb2\x01\n" +
 	"\x0eReaderPosition\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x10\n" +
 	"\x03row\x18\x02 \x01(\x04R\x03row\x12\x1f\n" +

@@ -4329,6 +4329,19 @@ func (m *Roster) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.WithoutUsers) > 0 {
+		for iNdEx := len(m.WithoutUsers) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.WithoutUsers[iNdEx])
+			copy(dAtA[i:], m.WithoutUsers[iNdEx])
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.WithoutUsers[iNdEx])))
+			i--
+			dAtA[i] = 0x2
+			i--
+			dAtA[i] = 0xa5
+			i--
+			dAtA[i] = 0xf2
+		}
+	}
 	if len(m.Nodes) > 0 {
 		for iNdEx := len(m.Nodes) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.Nodes[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -10766,6 +10779,12 @@ func (m *Roster) SizeVT() (n int) {
 	if len(m.Nodes) > 0 {
 		for _, e := range m.Nodes {
 			l = e.SizeVT()
+			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
+	}
+	if len(m.WithoutUsers) > 0 {
+		for _, s := range m.WithoutUsers {
+			l = len(s)
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
 	}
@@ -24241,6 +24260,38 @@ func (m *Roster) UnmarshalVT(dAtA []byte) error {
 			if err := m.Nodes[len(m.Nodes)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
+			iNdEx = postIndex
+		case 4702:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field WithoutUsers", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.WithoutUsers = append(m.WithoutUsers, string(dAtA[iNdEx:postIndex]))
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

@@ -161,7 +161,7 @@ func (r Reader) Roster() (*logpb.Roster, error) {
 	}
 	slices.Sort(known)
 
-	unused, err := r.unusedRegions()
+	withoutUsers, unused, err := r.regionsWithoutUsers()
 	if err != nil {
 		return nil, err
 	}
@@ -172,11 +172,13 @@ func (r Reader) Roster() (*logpb.Roster, error) {
 		Lost:         meta.GetRemovedRegions(),
 		NewUsersHome: meta.GetNewUsersHome(),
 		Unused:       unused,
+		WithoutUsers: withoutUsers,
 	}, nil
 }
 
-// unusedRegions returns the regions whose log this shard has never read, and that last said that they had no users.
-func (r Reader) unusedRegions() (names []string, err error) {
+// regionsWithoutUsers returns the regions that last said that they had no users, and those among them whose log this
+// shard has never read.
+func (r Reader) regionsWithoutUsers() (all, neverRead []string, err error) {
 	err = r.scan([]byte{tableReader}, []byte{tableReader + 1}, func(_, value []byte) (bool, error) {
 		p := &logpb.ReaderPosition{}
 		if err := p.UnmarshalVT(value); err != nil {
@@ -186,11 +188,12 @@ func (r Reader) unusedRegions() (names []string, err error) {
 			return true, nil
 		}
 
+		all = append(all, p.GetRegion())
 		read, err := r.linkPosition(p.GetRegion())
 		if read.GetOrigin() == "" {
-			names = append(names, p.GetRegion())
+			neverRead = append(neverRead, p.GetRegion())
 		}
 		return true, err
 	})
-	return names, err
+	return all, neverRead, err
 }
