@@ -111,11 +111,13 @@ func TestIncidents(t *testing.T) {
 func (s *stage) waitHealthy(p *monitor) bool {
 	s.t.Helper()
 	return assert.EventuallyWithT(s.t, func(t *assert.CollectT) {
-		for _, f := range p.firing(s.owner.Context()) {
-			require.Contains(t, consequences, alertName(f), "still firing")
-		}
 		for i := range 5 {
 			require.Empty(t, s.readyz(s.owner.Context(), i))
+		}
+		// In shortened time, a slow start can fire these alerts just after the node has become ready.
+		require.Zero(t, p.query(`ALERTS{alertname=~"ParleyNodeNotReady|ParleyNodeGone"}`), "still pending")
+		for _, f := range p.firing(s.owner.Context()) {
+			require.Contains(t, consequences, alertName(f), "still firing")
 		}
 	}, 3*time.Minute, time.Second)
 }
