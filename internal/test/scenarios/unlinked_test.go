@@ -114,13 +114,20 @@ func TestOneSidedLinkIsAnOutageThatBothSidesName(t *testing.T) {
 	}
 	run(t, cfg, func(t *testing.T, w *world) {
 		aa, bb := w.aa, w.bb
+		waitUntilKnown := func(hasUsers bool) {
+			for _, n := range aa.nodes.RunningNodes() {
+				w.Eventually("each node knows", func() bool {
+					p := n.Region().Peers
+					return p.Standing("bb") == peers.Unlinked && p.MayHideUsers() == hasUsers
+				})
+			}
+		}
+		waitUntilKnown(false) // otherwise that news could arrive after ben
 		bb.say(w.open("ben"), "ben", "hello")
+		waitUntilKnown(true)
 		aa.waitForProblem("bb the link is one-sided: it links aa")
 		bb.waitForProblem("aa the link is one-sided")
 		require.NoError(t, status.CheckGate(aa.status()))
-		for _, n := range aa.nodes.RunningNodes() {
-			w.Eventually("each node knows", func() bool { return n.Region().Peers.Standing("bb") == peers.Unlinked })
-		}
 
 		require.Equal(t, http.StatusServiceUnavailable, aa.tryToken(w.Token("ben", "bb")), "he stays signed in")
 		require.Equal(t, http.StatusUnauthorized, aa.tryToken(w.Token("zoe", "zz")))
