@@ -362,7 +362,7 @@ bench-peers: ## compare Parley with Centrifugo and NATS JetStream (PEERS="-rates
 	$(BUILD) -o $(TOOLS)/parley ./cmd/parley
 	PATH="$(TOOLS):$$PATH" peers $(PEERS)
 
-# The options of make bench-web and make bench-index: see docs/reference/measurements.md.
+# The options of make bench-costs, bench-web and bench-index: see docs/reference/measurements.md.
 OLD        ?= $(TOOLS)/optimized-$(lastword $(RELEASED))
 NEW        ?= $(TOOLS)/parley
 ROUNDS     ?= 3
@@ -375,6 +375,11 @@ BENCHFLAGS ?=
 COMPARE = env -u GOGC go run ./internal/tools/bench/compare -old $(abspath $(OLD)) -new $(abspath $(NEW)) \
   -rounds $(ROUNDS) -profiles '$(PROFILES)'
 INDEX_RATES := 1000,2000,4000
+
+# Its phases last a multiple of the web client's 15 s between pings, so it ignores DURATION.
+.PHONY: bench-costs
+bench-costs: $(OLD) $(NEW) ## compare the costs of an idle connection, a message and a reconnect with the last release (25 minutes; needs PostgreSQL)
+	@$(COMPARE) -rates $(or $(RATES),60) costs $(BENCHFLAGS)
 
 .PHONY: bench-web
 bench-web: $(OLD) $(NEW) ## compare the cost of a realistic message with the last release (7 minutes; needs PostgreSQL)

@@ -27,6 +27,20 @@ Raft entries, SQL write transactions and client traffic.
 To size a deployment, give the users --conversations and let them --reconnect-every so often. With
 --edges, the report separates the CPU time and memory of voters and edge nodes.`
 
+const costsHelp = `Measure what an online user costs: ten minutes of an idle connection, a message with its typing
+signals and read marks, and a reconnect with the requests of the first screen.
+
+The deployment and the clients are those of parley bench web, with half of the pages hidden. Each
+region has two edge nodes, and a client reconnects to the other one each time. A fifth of the
+reconnects find a missed message.
+
+The command measures four phases: clients send messages, the users with accounts reconnect, all
+clients are silent, and all are gone. The first two last for --duration, and the others twice as
+long. A cost is the difference to the next quieter phase.
+
+The default rates suit two cores. Raise --rate and --resumes as far as the latencies stay low: at
+low rates nothing is batched, so each unit costs more than in a busy region.`
+
 func newBench() *cobra.Command {
 	c := &cobra.Command{
 		Use:   "bench WORKLOAD",
@@ -54,8 +68,14 @@ balanced, and also measures their CPU time, memory and disk use.`,
 		Init: true, Regions: 2,
 	})
 	web.Long = webHelp
+	costs := newWorkload("Measure the cost of an idle connection, a message and a reconnect", workload.Config{
+		Name: "costs", Rate: 60, Resumes: 20, Duration: 15 * time.Second, Connections: 3000, Members: 10,
+		Payload: bench.ShortPayload, Init: true, Regions: 2, HalfHidden: true,
+	})
+	costs.Long = costsHelp
 	c.AddCommand(
 		web,
+		costs,
 		newWorkload("Send messages in rooms of ten members", workload.Config{
 			Name: "rooms", Rate: 500, Duration: duration, Connections: 200, Members: 10, Payload: payload,
 		}),
@@ -162,6 +182,12 @@ func addLoadFlags(f *pflag.FlagSet, cfg *workload.Config) {
 	}
 	if cfg.Name == "web" {
 		f.DurationVar(&cfg.ReconnectEvery, "reconnect-every", 0, "average time between two reconnects of a client")
+		f.BoolVar(&cfg.HalfHidden, "half-hidden", false, "hide half of the pages, which then send no read marks")
+	}
+	if cfg.Name == "costs" {
+		f.IntVar(&cfg.Accounts, "accounts", 200, "users who have --conversations, and reconnect")
+		f.IntVar(&cfg.Conversations, "conversations", 50, "direct conversations and rooms in each account")
+		f.DurationVar(&cfg.Warmup, "warmup", 4*time.Second, "how long each phase runs before it is measured")
 	}
 }
 
@@ -173,6 +199,16 @@ func addNodeFlags(f *pflag.FlagSet, cfg *workload.Config) {
 		f.IntVar(&cfg.Regions, "regions", 3, "number of regions to start, with one node each")
 		f.IntVar(&cfg.Shards, "shards", 1, "the nodes' log.shards")
 		f.DurationVar(&cfg.Period, "period", 21*time.Second, "the nodes' homes.period")
+		return
+	}
+
+	if cfg.Name == "costs" { // it reads the CPU time of each node
+		f.IntVar(&cfg.Nodes, "nodes", 3, "number of voters in each region: 1, 3 or 5")
+		f.IntVar(&cfg.Edges, "edges", 2, "edge nodes in each region, which get all its clients")
+		f.IntVar(&cfg.Shards, "shards", config.Defaults().Log.Shards, "the nodes' log.shards")
+		f.BoolVar(&cfg.Search, "search", true, "index messages for search")
+		f.BoolVar(&cfg.Database, "database", true, "start PostgreSQL, which must be installed")
+		f.StringVar(&cfg.ProfileDir, "profiles", "", "write a CPU profile of each node and phase to `DIR`")
 		return
 	}
 

@@ -36,14 +36,14 @@ type Accounts struct {
 	Conversations int // of each user; 0 for none
 }
 
-// Check validates the sizes.
-func (a Accounts) Check() error {
+// Check validates the sizes. usersFlag is the flag that has set Users.
+func (a Accounts) Check(usersFlag string) error {
 	switch {
 	case a.Conversations < 0 || a.Conversations > maxConversations:
 		return fmt.Errorf("--conversations %d: want 0 to %d", a.Conversations, maxConversations)
 	case a.Conversations > 0 && (a.Users%teamSize != 0 || a.Users <= a.direct()):
-		return fmt.Errorf("--connections %d: want a multiple of %d above %d with --conversations %d",
-			a.Users, teamSize, a.direct(), a.Conversations)
+		return fmt.Errorf("%s %d: want a multiple of %d above %d with --conversations %d",
+			usersFlag, a.Users, teamSize, a.direct(), a.Conversations)
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
@@ -13,12 +14,61 @@ import (
 // The sizes of the web client's requests, from client.mjs, activity.mjs and threads.mjs.
 const watchedPartners, activityPage, threadsPage = 50, 100, 100
 
+// newsEvery is how many reconnects it takes for one to find a message that its browser has missed.
+const newsEvery = 5
+
 // Browsers is Parley with clients that sign in as the web client does. A client is connected once it has the responses
 // for its first screen. When its user connects again, it resumes all conversations.
 type Browsers struct {
 	*Parley
 
-	cursors sync.Map // of []wire.ConvCursor, by user
+	memories   sync.Map // of memory, by user
+	reconnects atomic.Int64
+}
+
+// memory is what a browser knows from its previous connection, apart from the open room.
+type memory struct {
+	heads []wire.ConvCursor
+	// behind is heads without the last message of one room, or nil. Forgetting a message costs the service as much as
+	// missing one, and spares it the message.
+	behind []wire.ConvCursor
+}
+
+// memoryOf returns what a browser knows after a welcome.
+func memoryOf(welcome *wire.Welcome, open event.Conv) (m memory) {
+	var missed *event.Event
+	for _, conv := range welcome.Conversations {
+		if conv.ID == open {
+			continue
+		}
+		m.heads = append(m.heads, wire.ConvCursor{Conv: conv.ID, Cursor: conv.Head})
+		if missed == nil && conv.Name == unreadRoom && conv.Last != nil && conv.Last.Text == lastWords {
+			missed = conv.Last
+		}
+	}
+	if missed == nil {
+		return m
+	}
+
+	m.behind = slices.Clone(m.heads)
+	room := &m.behind[slices.IndexFunc(m.behind, func(c wire.ConvCursor) bool { return c.Conv == missed.Conv })]
+	room.Cursor = slices.Clone(room.Cursor)
+	for i, at := range room.Cursor {
+		if at.Origin == missed.Origin {
+			room.Cursor[i].Seq = missed.Seq - 1
+		}
+	}
+	return m
+}
+
+// recall returns the cursors for a user's hello, and whether the welcome will have news for the browser.
+func (b *Browsers) recall(user string) (cursors []wire.ConvCursor, hasNews bool) {
+	stored, _ := b.memories.Load(user)
+	m, isReturning := stored.(memory)
+	if m.behind != nil && b.reconnects.Add(1)%newsEvery == 0 {
+		return m.behind, true
+	}
+	return m.heads, !isReturning
 }
 
 // NewBrowsers returns the browsers of a service. It makes all connections to the service offer compression.
@@ -49,7 +99,7 @@ type openRoom struct {
 }
 
 // signIn signs a connection in with the web client's options. After an error, the connection is closed.
-func (b *Browsers) signIn(c *parleyConn, open openRoom) (*wire.Welcome, error) {
+func (b *Browsers) signIn(c *parleyConn, open openRoom) (_ *wire.Welcome, hasNews bool, _ error) {
 	c.hello = wire.Hello{
 		Device:         c.keys,
 		MergeMarks:     true,
@@ -59,47 +109,42 @@ func (b *Browsers) signIn(c *parleyConn, open openRoom) (*wire.Welcome, error) {
 		Calls:          true,
 	}
 
-	stored, _ := b.cursors.Load(c.user)
-	cursors, _ := stored.([]wire.ConvCursor)
+	cursors, hasNews := b.recall(c.user)
 	if !open.id.IsZero() {
 		cursors = append([]wire.ConvCursor{{Conv: open.id, Cursor: open.seen}}, cursors...)
 	}
 	welcome, err := c.start(cursors)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 
-	var heads []wire.ConvCursor
-	for _, conv := range welcome.Conversations {
-		if conv.ID != open.id {
-			heads = append(heads, wire.ConvCursor{Conv: conv.ID, Cursor: conv.Head})
-		}
-	}
-	b.cursors.Store(c.user, heads)
-	return welcome, nil
+	b.memories.Store(c.user, memoryOf(welcome, open.id))
+	return welcome, hasNews, nil
 }
 
 // load is signIn, followed by the requests of the first screen.
 func (b *Browsers) load(ctx context.Context, c *parleyConn, open openRoom) error {
-	welcome, err := b.signIn(c, open)
+	welcome, hasNews, err := b.signIn(c, open)
 	if err != nil {
 		return err
 	}
-	if _, err := c.askAll(ctx, firstScreen(welcome, open)...); err != nil {
+	if _, err := c.askAll(ctx, firstScreen(welcome, open, hasNews)...); err != nil {
 		return errors.Join(err, c.Close())
 	}
 	return nil
 }
 
-// firstScreen returns what the web client requests after a welcome. It includes Activity, which the web client skips
-// if its user has no unread mention, reply or reaction, and has missed nothing.
-func firstScreen(welcome *wire.Welcome, open openRoom) []wire.ClientFrame {
+// firstScreen returns what the web client requests after a welcome. Its user has no unread mention, reply or
+// reaction, so it asks for Activity only if there is news.
+func firstScreen(welcome *wire.Welcome, open openRoom, hasNews bool) []wire.ClientFrame {
 	frames := []wire.ClientFrame{
 		&wire.ListThreads{ID: firstRequest + 1, Unread: true, Limit: threadsPage},
-		&wire.ListActivity{ID: firstRequest + 2, Unread: true, Limit: activityPage},
 		&wire.Notify{ID: firstRequest + 3},
 	}
 
+	if hasNews {
+		frames = append(frames, &wire.ListActivity{ID: firstRequest + 2, Unread: true, Limit: activityPage})
+	}
 	if !welcome.NoBlocks {
 		frames = append(frames, &wire.ListBlocks{ID: firstRequest})
 	}
@@ -114,7 +159,7 @@ func firstScreen(welcome *wire.Welcome, open openRoom) []wire.ClientFrame {
 	if people := peopleOnScreen(welcome, open); len(people) > 0 {
 		frames = append(frames,
 			&wire.Watch{ID: firstRequest + 5, Users: people},
-			&wire.GetProfiles{ID: firstRequest + 6, Users: people})
+			&wire.GetProfiles{ID: firstRequest + 6, Users: slices.Concat(people, []string{welcome.User})})
 	}
 	return frames
 }
@@ -132,5 +177,5 @@ func peopleOnScreen(welcome *wire.Welcome, open openRoom) (people []string) {
 	people = append(people, open.others...)
 	slices.Sort(people)
 	people = slices.Compact(people)
-	return people[:min(atOnce, len(people))]
+	return people[:min(atOnce-1, len(people))] // the profiles include the user's own
 }

@@ -38,6 +38,7 @@ type report struct {
 		Nodes []workload.NodeUsage `json:"nodes"`
 	} `json:"server"`
 	Deployment *workload.DeploymentUsage `json:"deployment"`
+	Units      *workload.UnitCosts       `json:"unit_costs"`
 }
 
 // runBench runs parley bench with flags that are separated by spaces.
@@ -197,6 +198,9 @@ func TestCommand(t *testing.T) {
 			"web --conversations 151":                 "--conversations 151: want 0 to 150",
 			"web --connections 30 --conversations 50": "want a multiple of 10 above 30",
 			"web --reconnect-every 1ms":               "--reconnect-every 1ms: want at least 1s",
+			"costs --accounts 3010":                   "--accounts 3010: want 1 to 3000",
+			"costs --accounts 45":                     "--accounts 45: want a multiple of 10 above 30",
+			"costs --resumes 0":                       "--resumes 0: want more than 0",
 			"storm --kill":                            "--kill requires --nodes 3",
 		} {
 			_, err := runBench(t, program, flags)
@@ -220,6 +224,23 @@ func TestWebMeasuresTheNodesAndTheDatabase(t *testing.T) {
 	require.InDelta(t, 1+3+10, r.Deployment.WithoutIdle.ClientFrames, 5, "a message, typing signals and marks")
 	require.Less(t, *r.Deployment.IndexLagSeconds, 10.0, "the whole duration would mean that no index was measured")
 	require.FileExists(t, filepath.Join(dir, "node-6.pprof"))
+}
+
+func TestCostsSeparatesConnectionsMessagesAndReconnects(t *testing.T) {
+	slowtest.Mark(t, "check-simulation")
+	dir := t.TempDir()
+	program, err := parleytest.Build(dir)
+	require.NoError(t, err)
+
+	const load = "costs --connections 300 --accounts 40 --conversations 10 --rate 5 --resumes 4 --database=false"
+	r, err := runBench(t, program, load+" --shards 1 --profiles "+dir)
+	require.NoError(t, err)
+	require.InDelta(t, 40, r.Units.Connection.ClientFrames, 4, "pings")
+	require.InDelta(t, 1+3+5, r.Units.Message.ClientFrames, 2, "a message, typing signals and the marks of visible pages")
+	require.InDelta(t, 5.2+4, r.Units.Reconnect.ClientFrames, 2, "the first screen and pings")
+	require.Positive(t, r.Units.Reconnect.EdgeCPUMillis)
+	require.Less(t, r.Units.Reconnect.EdgeCPUMillis, r.Units.Reconnect.NodeCPUMillis)
+	require.FileExists(t, filepath.Join(dir, "reconnecting", "node-10.pprof"))
 }
 
 func TestPlacementSpreadsTheShardsBeforeTheLoad(t *testing.T) {

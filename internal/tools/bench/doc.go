@@ -6,6 +6,6 @@
 // returns an error and no figures.
 //
 // A Service is the system under load: Parley, or another one for comparison with the same load and checks. Rooms,
-// Web, Connections, Resumes, Storm and Event are the workloads. Each returns a Result. Accounts gives the users of Web
-// and Storm their conversations first.
+// Web, Phases, Connections, Resumes, Storm and Event are the workloads. Each returns a Result. Accounts gives the users
+// of Web, Phases and Storm their conversations first.
 package bench

@@ -33,12 +33,15 @@ type page struct {
 	conn     atomic.Pointer[parleyConn]
 	room     openRoom // without seen; set by open
 	composer composer // owned by the goroutine that sends
+	isHidden bool     // it reads nothing, and its user is away
 
+	reconnected    chan struct{} // signaled when a new connection has the first screen
 	joined         chan struct{} // signaled when the server has announced the room
 	unread         chan struct{} // signaled by each event
 	outbox         chan []byte
 	ended          chan struct{}
 	end            func() // closes ended
+	sent           atomic.Int64
 	unacknowledged atomic.Int64
 
 	writing sync.Mutex // the turn to write, which a reconnect keeps
@@ -49,12 +52,13 @@ type page struct {
 
 func newPage(dial func(context.Context) (*parleyConn, error)) *page {
 	p := &page{
-		dial:     dial,
-		composer: newComposer(),
-		joined:   make(chan struct{}, 1),
-		unread:   make(chan struct{}, 1),
-		outbox:   make(chan []byte, outboxSize),
-		ended:    make(chan struct{}),
+		dial:        dial,
+		composer:    newComposer(),
+		joined:      make(chan struct{}, 1),
+		reconnected: make(chan struct{}, 1),
+		unread:      make(chan struct{}, 1),
+		outbox:      make(chan []byte, outboxSize),
+		ended:       make(chan struct{}),
 	}
 	p.end = sync.OnceFunc(func() { close(p.ended) })
 	return p
@@ -105,6 +109,9 @@ func (p *page) open(ctx context.Context, room event.Conv, others []string) error
 	}
 
 	p.room = openRoom{id: room, others: others}
+	if p.isHidden {
+		p.outbox <- p.ping()
+	}
 	go func() {
 		defer p.end()
 		if err := p.writeFrames(p.write); err != nil {
@@ -142,6 +149,9 @@ func (p *page) reconnect(ctx context.Context, b *Browsers) error {
 		if err != nil && c.isReading {
 			<-c.ended // its events must precede the next cursor
 		}
+		if err == nil {
+			signal(p.reconnected)
+		}
 		return err
 	})
 }
@@ -151,7 +161,9 @@ func (p *page) see(at position) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.seen = p.seen.With(string(at.origin), at.seq)
-	signal(p.unread)
+	if !p.isHidden {
+		signal(p.unread)
+	}
 }
 
 func (p *page) cursor() event.Cursor {
@@ -163,6 +175,7 @@ func (p *page) cursor() event.Cursor {
 // writeFrames writes the outbox, read marks and pings until the page ends.
 func (p *page) writeFrames(write func(frame []byte) error) error {
 	pingDue := time.After(rand.N(pingInterval)) //nolint:gosec // not a secret
+	earlyPings := 0                             // still to be sent
 	var markDue <-chan time.Time
 	for {
 		var frame []byte
@@ -177,9 +190,17 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 		case <-markDue:
 			markDue = nil
 			frame = wire.AppendClient(nil, &wire.Mark{Conv: p.room.id, Upto: p.cursor(), RoomOnly: true})
+		case <-p.reconnected:
+			earlyPings = firstPings
+			pingDue = time.After(0)
+			continue
 		case <-pingDue:
+			earlyPings = max(earlyPings-1, 0)
 			pingDue = time.After(pingInterval)
-			frame = wire.AppendClient(nil, &wire.Ping{ID: firstMessage})
+			if earlyPings > 0 {
+				pingDue = time.After(firstPingInterval)
+			}
+			frame = p.ping()
 		case frame = <-p.outbox:
 		}
 
@@ -189,12 +210,17 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 	}
 }
 
+func (p *page) ping() []byte {
+	return wire.AppendClient(nil, &wire.Ping{ID: firstMessage, Away: p.isHidden})
+}
+
 // write writes a frame to the current connection, after any reconnect.
 func (p *page) write(frame []byte) error {
 	p.writing.Lock()
 	defer p.writing.Unlock()
 
 	if bytes.HasPrefix(frame, isSend) {
+		p.sent.Add(1)
 		p.unacknowledged.Add(1)
 	}
 	return p.conn.Load().write(frame)

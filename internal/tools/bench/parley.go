@@ -54,7 +54,8 @@ func (p *Parley) Connect(
 func (p *Parley) dial(
 	ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error),
 ) (*parleyConn, error) {
-	url := "ws" + strings.TrimPrefix(p.URLs[endpoint%len(p.URLs)], "http") + "/v1/ws"
+	baseURL := p.URLs[endpoint%len(p.URLs)]
+	url := "ws" + strings.TrimPrefix(baseURL, "http") + "/v1/ws"
 	token, err := p.Token(user)
 	if err != nil {
 		return nil, err
@@ -88,6 +89,7 @@ func (p *Parley) dial(
 	})
 
 	return &parleyConn{
+		baseURL:   baseURL,
 		user:      user,
 		token:     token,
 		ws:        ws,
@@ -105,6 +107,7 @@ var writeBuffers sync.Pool
 // parleyConn parses only the necessary part of each frame, so that the load generator needs less processor time than
 // the service.
 type parleyConn struct {
+	baseURL     string
 	user, token string
 	ws          *websocket.Conn
 	receive     func([]byte)
@@ -214,6 +217,8 @@ var (
 	isPresence  = []byte(`{"t":"presence","user":"`)
 	quote       = []byte(`"`)
 	comma       = []byte(`,`)
+
+	isFromAccount = []byte(lastWords) // in a replay: see memory
 )
 
 // write sends a frame, given as JSON, in the encoding of the connection.
@@ -260,6 +265,8 @@ func (c *parleyConn) readFrame() error {
 	case bytes.HasPrefix(msg, isPresence):
 		user, _, _ := bytes.Cut(msg[len(isPresence):], quote)
 		c.noteStatus(user)
+		return nil
+	case bytes.HasPrefix(msg, isEvent) && bytes.Contains(msg, isFromAccount):
 		return nil
 	case bytes.HasPrefix(msg, isEvent):
 		c.advance(msg)

@@ -17,6 +17,8 @@ const (
 	typingInterval = 3 * time.Second
 	markDelay      = time.Second
 	pingInterval   = 15 * time.Second
+	// A connection begins with firstPings, which measure the node's clock.
+	firstPings, firstPingInterval = 4, 400 * time.Millisecond
 )
 
 // typingSignals is how many signals precede a message, and typingLead is how early the last one is sent.
@@ -27,48 +29,65 @@ const typingSignals, typingLead = 3, time.Second
 type Web struct {
 	Rooms
 
-	// HasAccounts means that the users have Accounts, so that each sign-in loads their first screen.
-	HasAccounts bool
-	// ReconnectEvery is the average time between two reconnects of a client; 0 for never.
+	// Accounts is how many of the first users have Accounts, so that each sign-in loads their first screen.
+	Accounts int
+	// ReconnectEvery is the average time between two reconnects of a client; 0 for never. Each connection goes to the
+	// next endpoint of the client's region, as behind a load balancer.
 	ReconnectEvery time.Duration
+	// IsHalfHidden hides half of the pages in each region. They send no read marks, and their users are away.
+	IsHalfHidden bool
 }
 
 // Run checks and times messages as Rooms does. It also times the reconnects.
 func (o *Web) Run(ctx context.Context, p *Parley) (*Result, error) {
-	service := &webService{Browsers: NewBrowsers(p), load: *o, reconnects: newLatencies()}
-	service.load.whileSending = service.typeAndReconnect
-
-	result, err := service.load.Rooms.Run(ctx, service)
-	if err != nil {
-		return nil, err
-	}
-	result.Reconnects = service.reconnects.Total()
-	return result, nil
+	return newWebService(p, o).run(ctx)
 }
 
 // webService is Parley with web clients.
 type webService struct {
 	*Browsers
 
-	load       Web
-	pages      []*page // room after room
-	reconnects *Latencies
+	load           Web
+	pages          []*page // room after room
+	reconnectTimes *Latencies
+}
+
+func newWebService(p *Parley, load *Web) *webService {
+	s := &webService{Browsers: NewBrowsers(p), load: *load, reconnectTimes: newLatencies()}
+	s.load.whileSending = s.typeAndReconnect
+	return s
+}
+
+func (s *webService) run(ctx context.Context) (*Result, error) {
+	result, err := s.load.Rooms.Run(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	result.Reconnects = s.reconnectTimes.Total()
+	return result, nil
 }
 
 // Connect implements Service.
 func (s *webService) Connect(
 	ctx context.Context, endpoint int, user string, receive func([]byte), failed func(error),
 ) (Conn, error) {
-	p := newPage(func(ctx context.Context) (*parleyConn, error) { return s.dial(ctx, endpoint, user, receive, failed) })
+	regions := max(len(s.load.Regions), 1)
+	next := endpoint
+	p := newPage(func(ctx context.Context) (*parleyConn, error) {
+		defer func() { next += regions }()
+		return s.dial(ctx, next, user, receive, failed)
+	})
+	p.isHidden = s.load.IsHalfHidden && endpoint/regions%2 == 1
+
 	c, err := p.connect(ctx)
 	if err != nil {
 		return nil, err
 	}
 
-	if s.load.HasAccounts {
+	if endpoint < s.load.Accounts {
 		err = s.Browsers.load(ctx, c, openRoom{})
 	} else {
-		_, err = s.signIn(c, openRoom{})
+		_, _, err = s.signIn(c, openRoom{})
 	}
 	if err != nil {
 		return nil, err
@@ -109,7 +128,8 @@ func (s *webService) typeAndReconnect(ctx context.Context, begin time.Time) erro
 	both, ctx := errgroup.WithContext(ctx)
 	both.Go(func() error { return s.typeAhead(ctx, begin) })
 	if s.load.ReconnectEvery > 0 {
-		both.Go(func() error { return s.reconnectSome(ctx, begin) })
+		rate := float64(len(s.pages)) / s.load.ReconnectEvery.Seconds()
+		both.Go(func() error { return s.reconnectAtRate(ctx, s.pages, begin, rate) })
 	}
 	return both.Wait()
 }
@@ -126,20 +146,22 @@ func (s *webService) typeAhead(ctx context.Context, begin time.Time) error {
 	})
 }
 
-// reconnectSome reconnects the pages at a steady rate, in a random order.
-func (s *webService) reconnectSome(ctx context.Context, begin time.Time) error {
-	rate := float64(len(s.pages)) / s.load.ReconnectEvery.Seconds()
-	begin = dueAt(begin, 4*rate, 1)  // so that an equal rate of messages doesn't coincide with it
-	order := rand.Perm(len(s.pages)) //nolint:gosec // not a secret
+// reconnectAtRate reconnects pages in a random order, for the load's duration.
+func (s *webService) reconnectAtRate(ctx context.Context, pages []*page, begin time.Time, rate float64) error {
+	begin = dueAt(begin, 4*rate, 1) // so that an equal rate of messages doesn't coincide with it
+	order := rand.Perm(len(pages))  //nolint:gosec // not a secret
 
 	all, ctx := errgroup.WithContext(ctx)
 	all.Go(func() error {
 		return callAtRate(ctx, begin, rate, int(rate*s.load.Duration.Seconds()), func(i int) error {
 			all.Go(func() error {
 				due := dueAt(begin, rate, i)
-				err := s.pages[order[i%len(order)]].reconnect(ctx, s.Browsers)
-				s.reconnects.record(due.Sub(begin), time.Since(due))
-				return err
+				p := pages[order[i%len(order)]]
+				if err := p.reconnect(ctx, s.Browsers); err != nil {
+					return err
+				}
+				s.reconnectTimes.record(due.Sub(begin), time.Since(due))
+				return s.fetchAfterWelcome(ctx, p.conn.Load().baseURL)
 			})
 			return nil
 		})

@@ -10,7 +10,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/region/event"
 )
 
 func TestShortPayloadHasTwelveWords(t *testing.T) {
@@ -34,6 +36,14 @@ func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 		source, err := os.ReadFile("../../../edge/" + file)
 		require.NoError(t, err)
 		require.Contains(t, strings.ReplaceAll(string(source), "_", ""), want, "update the benchmark to match %s", file)
+	}
+
+	source, err := os.ReadFile("../../../edge/client/js/connection.mjs")
+	require.NoError(t, err)
+	for name, value := range map[string]int64{
+		"PING_FIRST": firstPingInterval.Milliseconds(), "PING_FIRST_COUNT": firstPings, "PROBES": distanceProbes,
+	} {
+		require.Contains(t, string(source), fmt.Sprintf("const %s = %d;", name, value), "update the benchmark")
 	}
 }
 
@@ -62,4 +72,46 @@ func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 		require.Empty(t, marks)
 		require.Len(t, pings, 2)
 	})
+}
+
+func TestHiddenPageIsAwayAndPingsFourTimesAfterAReconnect(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		p := newPage(nil)
+		defer p.end()
+		p.isHidden = true
+		p.see(position{[]byte("us-east.aaaaaa"), 3})
+		signal(p.reconnected)
+
+		frames := make(chan string, 10)
+		go p.writeFrames(func(frame []byte) error {
+			frames <- string(frame)
+			return nil
+		})
+
+		time.Sleep(pingInterval) // virtual time
+		require.Len(t, frames, firstPings)
+		for range firstPings {
+			require.JSONEq(t, `{"t":"ping","id":1000,"away":true}`, <-frames)
+		}
+	})
+}
+
+func TestEveryFifthReconnectHasMissedOneMessage(t *testing.T) {
+	room := event.NewRoom()
+	last := &event.Event{Conv: room, Origin: "us-east.aaaaaa", Seq: 31, Text: lastWords}
+	head := event.Cursor{}.With(last.Origin, last.Seq)
+	welcome := &wire.Welcome{Conversations: []*wire.Conversation{{ID: room, Name: unreadRoom, Head: head, Last: last}}}
+
+	b := NewBrowsers(&Parley{})
+	_, hasNews := b.recall("ann")
+	require.True(t, hasNews, "everything is new at first")
+
+	b.memories.Store("ann", memoryOf(welcome, event.Conv{}))
+	var seqs []uint64
+	for range newsEvery + 1 {
+		cursors, hasNews := b.recall("ann")
+		seqs = append(seqs, cursors[0].Cursor.Get(last.Origin))
+		require.Equal(t, !cursors[0].Cursor.Covers(head), hasNews)
+	}
+	require.Equal(t, []uint64{31, 31, 31, 31, 30, 31}, seqs)
 }

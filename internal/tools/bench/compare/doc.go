@@ -1,5 +1,5 @@
 // Command compare runs a workload of parley bench against two binaries in turn, and prints the medians of their
-// figures. make bench-web and make bench-index run it:
+// figures. make bench-costs, bench-web and bench-index run it:
 //
 //	compare -old FILE -new FILE [-rounds N] [-rates N,...] [-profiles DIR] WORKLOAD [FLAG...]
 //

@@ -19,10 +19,12 @@ func figuresOf(r *workload.Report) []workload.Figure {
 		{Name: "Delivery latency, p99 (ms)", Value: r.Latency.P99},
 		{Name: "Rejected messages", Value: float64(r.Refused)},
 	}
-	if r.Deployment != nil {
-		all = append(all, r.Deployment.Figures()...)
+	if r.Reconnects.Count > 0 {
+		all = append(all,
+			workload.Figure{Name: "Reconnect latency, p50 (ms)", Value: r.Reconnects.P50},
+			workload.Figure{Name: "Reconnect latency, p99 (ms)", Value: r.Reconnects.P99})
 	}
-	return all
+	return append(all, r.Figures()...)
 }
 
 // summarize returns the median of a figure, and its lowest and highest value.

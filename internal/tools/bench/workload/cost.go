@@ -18,6 +18,7 @@ const warmupTime = 3 * time.Second
 // Cost is work that all regions have done together.
 type Cost struct {
 	NodeCPUMillis     float64 `json:"node_cpu_ms"`
+	EdgeCPUMillis     float64 `json:"edge_cpu_ms,omitempty"` // the part of that on nodes that don't vote
 	DatabaseCPUMillis float64 `json:"database_cpu_ms"`
 	RaftEntries       float64 `json:"raft_entries"`     // each counts once, however many voters store it
 	SQLTransactions   float64 `json:"sql_transactions"` // those that write
@@ -28,6 +29,7 @@ type Cost struct {
 // plus returns c + factor × other.
 func (c Cost) plus(factor float64, other Cost) Cost {
 	c.NodeCPUMillis += factor * other.NodeCPUMillis
+	c.EdgeCPUMillis += factor * other.EdgeCPUMillis
 	c.DatabaseCPUMillis += factor * other.DatabaseCPUMillis
 	c.RaftEntries += factor * other.RaftEntries
 	c.SQLTransactions += factor * other.SQLTransactions

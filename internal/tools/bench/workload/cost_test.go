@@ -11,7 +11,7 @@ import (
 
 func TestCostLeavesOutWarmupIdleWorkAndRejectedMessages(t *testing.T) {
 	at := func(second int64, n float64) counters {
-		return counters{Cost: Cost{n, n, n, n, n, n}, at: time.Unix(second, 0), indexed: 60}
+		return counters{Cost: Cost{n, n, n, n, n, n, n}, at: time.Unix(second, 0), indexed: 60}
 	}
 	m := &meter{
 		cfg:            &Config{Idle: 4 * time.Second, Rate: 16, Duration: 11 * time.Second, Search: true},
@@ -24,7 +24,7 @@ func TestCostLeavesOutWarmupIdleWorkAndRejectedMessages(t *testing.T) {
 
 	u, err := m.report(&bench.Result{Sent: 176, Refused: 88})
 	require.NoError(t, err)
-	require.Equal(t, Cost{5, 5, 5, 5, 5, 5}, u.PerMessage)
-	require.Equal(t, Cost{4, 4, 4, 4, 4, 4}, *u.WithoutIdle)
+	require.Equal(t, Cost{5, 5, 5, 5, 5, 5, 5}, u.PerMessage)
+	require.Equal(t, Cost{4, 4, 4, 4, 4, 4, 4}, *u.WithoutIdle)
 	require.Equal(t, 3.5, *u.IndexLagSeconds)
 }

@@ -46,11 +46,14 @@ func (b *localNodes) readCounters(ctx context.Context, hasSearch bool) (counters
 		return counters{}, err
 	}
 	c := counters{at: u.at, indexed: math.Inf(1)}
-	for _, cpu := range u.cpu {
+	voters := len(b.admins) - b.edges
+	for i, cpu := range u.cpu {
 		c.NodeCPUMillis += 1000 * cpu.Seconds()
+		if i >= voters {
+			c.EdgeCPUMillis += 1000 * cpu.Seconds()
+		}
 	}
 
-	voters := len(b.admins) - b.edges
 	var reading errgroup.Group
 	metrics := make([]map[string]float64, len(b.admins))
 	for i, url := range b.admins {

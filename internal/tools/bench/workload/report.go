@@ -26,6 +26,18 @@ type Report struct {
 	*bench.Result
 	Server     *ServerUsage     `json:"server,omitempty"`
 	Deployment *DeploymentUsage `json:"deployment,omitempty"`
+	Units      *UnitCosts       `json:"unit_costs,omitempty"`
+}
+
+// Figures lists the costs that the run has measured, if any.
+func (r *Report) Figures() []Figure {
+	switch {
+	case r.Deployment != nil:
+		return r.Deployment.Figures()
+	case r.Units != nil:
+		return r.Units.Figures()
+	}
+	return nil
 }
 
 // ServerUsage is the resource usage of the service on this machine.
@@ -137,9 +149,9 @@ func (r *Report) WriteTable(out io.Writer) error {
 		}
 	}
 
-	if r.Deployment != nil {
+	if figures := r.Figures(); len(figures) > 0 {
 		fmt.Fprintln(out)
-		for _, f := range r.Deployment.Figures() {
+		for _, f := range figures {
 			fmt.Fprintf(out, "%10.2f  %s\n", f.Value, f.Name)
 		}
 	}

@@ -143,6 +143,9 @@ func (p *processes) report(cfg *Config, result *bench.Result) *ServerUsage {
 		s.BusiestCPUSeconds, s.BusiestDiskBytes = busiest, p.measured.disk
 		s.Nodes = each
 	}
+	if cfg.Name == "costs" { // most of its CPU time isn't for deliveries
+		return s
+	}
 	if cfg.Members > 0 {
 		s.CPUMicrosPerDelivery = s.CPUSeconds * 1e6 / float64(max(result.Delivered, 1))
 	} else if !cfg.Kill && cfg.Conversations == 0 { // a killed node and the creation of accounts would distort it

@@ -31,7 +31,10 @@ type Config struct {
 	Binary      bool // clients use protobuf frames
 
 	Conversations  int           // in each user's account, besides the room with the load
+	Accounts       int           // users who get those conversations; 0 for all
 	ReconnectEvery time.Duration // for each client of web; 0 for never
+	HalfHidden     bool          // half of the web clients' pages are hidden
+	Warmup         time.Duration // before each measurement of costs
 
 	// A service that is already running.
 	URLs       []string
@@ -67,6 +70,7 @@ var loads = map[string]func(*run, context.Context) (*bench.Result, error){
 	"fanout":   (*run).rooms,
 	"regions":  (*run).rooms,
 	"web":      (*run).web,
+	"costs":    (*run).costs,
 	"event":    (*run).event,
 	"homes":    (*run).homes,
 	"resume":   (*run).resume,
@@ -131,7 +135,12 @@ func (c *Config) Check() error {
 		return fmt.Errorf("--reconnect-every %s: want at least 1s, or 0 for never", c.ReconnectEvery)
 	}
 
-	if err := c.accounts().Check(); err != nil || c.Members == 0 {
+	if c.Name == "costs" {
+		if err := c.checkCosts(); err != nil {
+			return err
+		}
+	}
+	if err := c.accounts().Check("--connections"); err != nil || c.Members == 0 {
 		return err
 	}
 	return c.roomsLoad().Check()
@@ -141,7 +150,7 @@ func (c *Config) Check() error {
 func (c *Config) hasRegions() bool { return c.Name == "regions" || c.Name == "homes" }
 
 func (c *Config) accounts() bench.Accounts {
-	return bench.Accounts{Users: c.Connections, Conversations: c.Conversations}
+	return bench.Accounts{Users: cmp.Or(c.Accounts, c.Connections), Conversations: c.Conversations}
 }
 
 func (c *Config) roomsLoad() *bench.Rooms {
@@ -164,6 +173,8 @@ type run struct {
 	servers  *processes
 	own      *localNodes // nil unless the run has started the nodes
 	meter    *meter      // nil unless the run has started a deployment, and sends messages
+	units    *UnitCosts  // the result of costs
+	out      io.Writer   // for the progress
 	progress func(bench.Progress)
 }
 
@@ -175,7 +186,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		}
 	}
 
-	r := &run{Config: cfg, servers: &processes{}, progress: func(p bench.Progress) {
+	r := &run{Config: cfg, servers: &processes{}, out: progress, progress: func(p bench.Progress) {
 		fmt.Fprintf(progress, "%6.1fs  %8d sent  %9d received  p50 %.1f ms, p99 %.1f ms\n",
 			p.Elapsed.Seconds(), p.Sent, p.Delivered, p.Second.P50, p.Second.P99)
 	}}
@@ -199,7 +210,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		r.URLs, r.regions, r.servers = own.urls, own.regions, &own.processes
 		r.own = own
 		r.service.TLS = own.tls
-		if cfg.Init && cfg.Members > 0 {
+		if cfg.Init && cfg.Members > 0 && cfg.Name != "costs" {
 			r.meter = &meter{cfg: &cfg, nodes: own}
 		} else if err := own.measureIdle(ctx, cfg.Idle, progress); err != nil {
 			return nil, err
@@ -210,7 +221,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 	r.service.Token = func(user string) (string, error) {
 		return auth.Issue(auth.Key{Secret: secret}, user, "", time.Now().Add(24*time.Hour))
 	}
-	if err := r.createAccounts(ctx, progress); err != nil {
+	if err := r.createAccounts(ctx); err != nil {
 		return nil, err
 	}
 
@@ -230,6 +241,7 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 		Nodes:           len(r.servers.pids),
 		Result:          result,
 		Server:          r.servers.report(&cfg, result),
+		Units:           r.units,
 	}
 	if r.meter != nil {
 		report.Deployment, err = r.meter.report(result)
@@ -238,13 +250,13 @@ func Run(ctx context.Context, cfg Config, progress io.Writer) (_ *Report, err er
 }
 
 // createAccounts gives the users their conversations, and waits for the work that this causes in a deployment.
-func (r *run) createAccounts(ctx context.Context, progress io.Writer) error {
+func (r *run) createAccounts(ctx context.Context) error {
 	if r.Conversations == 0 {
 		return nil
 	}
 
 	accounts := r.accounts()
-	fmt.Fprintf(progress, "creating %d accounts with %d messages\n", accounts.Users, accounts.Messages())
+	fmt.Fprintf(r.out, "creating %d accounts with %d messages\n", accounts.Users, accounts.Messages())
 	if err := accounts.Create(ctx, r.service); err != nil || r.own == nil || !r.Init {
 		return err
 	}
@@ -281,9 +293,18 @@ func (r *run) rooms(ctx context.Context) (*bench.Result, error) {
 	return load.Run(ctx, r.service)
 }
 
-func (r *run) web(ctx context.Context) (*bench.Result, error) {
-	load := &bench.Web{Rooms: *r.measuredRooms(ctx), HasAccounts: r.Conversations > 0, ReconnectEvery: r.ReconnectEvery}
+// webLoad is measuredRooms with web clients.
+func (r *run) webLoad(ctx context.Context) *bench.Web {
+	load := &bench.Web{Rooms: *r.measuredRooms(ctx), ReconnectEvery: r.ReconnectEvery, IsHalfHidden: r.HalfHidden}
 	load.Regions = r.regions
+	if r.Conversations > 0 {
+		load.Accounts = r.accounts().Users
+	}
+	return load
+}
+
+func (r *run) web(ctx context.Context) (*bench.Result, error) {
+	load := r.webLoad(ctx)
 	if r.meter != nil {
 		r.meter.attach(ctx, &load.Rooms)
 	}
