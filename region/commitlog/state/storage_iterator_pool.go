@@ -22,7 +22,7 @@ type pooledTable struct {
 	gets int
 	idle *pebble.Iterator // may be nil
 	held *pebble.Iterator // owns the value that Get has returned, until that is closed
-	// missing is the latest key that an iterator didn't find. Queries ask for settings again with each conversation.
+	// missing is the latest key that wasn't found. Queries ask for settings again with each conversation.
 	missing []byte
 }
 
@@ -78,7 +78,11 @@ func (p *iteratorPool) Get(key []byte) ([]byte, io.Closer, error) {
 
 	t.gets++
 	if t.gets == 1 || t.held != nil { // an iterator doesn't pay for a single key
-		return p.snapshot.Get(key)
+		value, closer, err := p.snapshot.Get(key)
+		if errors.Is(err, pebble.ErrNotFound) {
+			t.missing = append(t.missing[:0], key...)
+		}
+		return value, closer, err
 	}
 
 	it, err := p.take(t, nil, nil)

@@ -17,6 +17,7 @@ type Reader struct {
 	r       keyReader
 	region  string            // the region of this log
 	cleaner *tombstoneCleaner // nil if the state is read-only
+	shared  *sharedLookups    // nil except in ReadTogether
 }
 
 // message is a generated protobuf message.
@@ -24,7 +25,7 @@ type message interface{ UnmarshalVT([]byte) error }
 
 // get decodes the value at key into m, and reports whether there is a value.
 func (r Reader) get(key []byte, m message) (bool, error) {
-	value, closer, err := r.r.Get(key)
+	value, closer, err := r.find(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return false, nil
 	}
@@ -97,7 +98,7 @@ func (r Reader) has(key []byte) (bool, error) {
 
 // lookUp calls f with a key and its value, if the key exists. Both are valid until f returns.
 func (r Reader) lookUp(key []byte, f func(key, value []byte) error) error {
-	value, closer, err := r.r.Get(key)
+	value, closer, err := r.find(key)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil
 	}

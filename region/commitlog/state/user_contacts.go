@@ -70,8 +70,8 @@ func (r Reader) Contacts(user string, others []string) (contacts []Contact, err 
 	return contacts, nil
 }
 
-// currentConversations returns the conversations of a user that are not hidden, sorted by ID.
-func (r Reader) currentConversations(user string) (convs []event.Conv, err error) {
+// readCurrentConversations reads the result of currentConversations.
+func (r Reader) readCurrentConversations(user string) (convs []event.Conv, err error) {
 	prefix := joinedPrefix(user)
 	err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {
 		conv, err := event.ConvFromBytes(key[len(prefix):])
