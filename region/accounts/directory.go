@@ -43,12 +43,7 @@ func (d *Directory) Profile(ctx context.Context, user string) (*logpb.Profile, e
 
 // Profiles returns the profiles of those users who have one, without pictures and in no order.
 func (d *Directory) Profiles(ctx context.Context, users []string) ([]*logpb.Profile, error) {
-	byShard := make(map[int][]string)
-	for _, user := range users {
-		number := event.UserShard(user, len(d.shards))
-		byShard[number] = append(byShard[number], user)
-	}
-
+	byShard := d.shards.SplitUsers(users)
 	found, err := d.profiles(ctx, slices.Collect(maps.Keys(byShard)), func(number int) *querypb.ProfilesQuery {
 		return &querypb.ProfilesQuery{Users: byShard[number]}
 	})

@@ -76,7 +76,7 @@ func (x InventoryQuery_Part) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InventoryQuery_Part.Descriptor instead.
 func (InventoryQuery_Part) EnumDescriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{2, 0}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{3, 0}
 }
 
 type RemovalRequest_Step int32
@@ -134,7 +134,7 @@ func (x RemovalRequest_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RemovalRequest_Step.Descriptor instead.
 func (RemovalRequest_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{6, 0}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{7, 0}
 }
 
 type AskRequest struct {
@@ -202,6 +202,7 @@ type AskRequest struct {
 	//	*AskRequest_StoredZones
 	//	*AskRequest_Placement
 	//	*AskRequest_KeysInUse
+	//	*AskRequest_Gathered
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"`   // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	Reader        string          `protobuf:"bytes,4200,opt,name=reader,proto3" json:"reader,omitempty"` // the user whose client has requested a bulk query, which then waits for its turn
@@ -793,6 +794,15 @@ func (x *AskRequest) GetKeysInUse() bool {
 	return false
 }
 
+func (x *AskRequest) GetGathered() *GatheredQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Gathered); ok {
+			return x.Gathered
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
@@ -1051,6 +1061,10 @@ type AskRequest_KeysInUse struct {
 	KeysInUse bool `protobuf:"varint,1900,opt,name=keys_in_use,json=keysInUse,proto3,oneof"`
 }
 
+type AskRequest_Gathered struct {
+	Gathered *GatheredQuery `protobuf:"bytes,4800,opt,name=gathered,proto3,oneof"`
+}
+
 func (*AskRequest_LastRow) isAskRequest_Of() {}
 
 func (*AskRequest_Bootstrap) isAskRequest_Of() {}
@@ -1171,6 +1185,53 @@ func (*AskRequest_Placement) isAskRequest_Of() {}
 
 func (*AskRequest_KeysInUse) isAskRequest_Of() {}
 
+func (*AskRequest_Gathered) isAskRequest_Of() {}
+
+// GatheredQuery has several queries, which the leader answers from one snapshot of its state.
+type GatheredQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Queries       []*AskRequest          `protobuf:"bytes,1,rep,name=queries,proto3" json:"queries,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GatheredQuery) Reset() {
+	*x = GatheredQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GatheredQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GatheredQuery) ProtoMessage() {}
+
+func (x *GatheredQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GatheredQuery.ProtoReflect.Descriptor instead.
+func (*GatheredQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *GatheredQuery) GetQueries() []*AskRequest {
+	if x != nil {
+		return x.Queries
+	}
+	return nil
+}
+
 // SearchQuery finds messages by their words. See commitlog.Search.
 type SearchQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1187,7 +1248,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[1]
+	mi := &file_region_querypb_query_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1199,7 +1260,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[1]
+	mi := &file_region_querypb_query_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1212,7 +1273,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{1}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *SearchQuery) GetUser() string {
@@ -1278,7 +1339,7 @@ type InventoryQuery struct {
 
 func (x *InventoryQuery) Reset() {
 	*x = InventoryQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1290,7 +1351,7 @@ func (x *InventoryQuery) String() string {
 func (*InventoryQuery) ProtoMessage() {}
 
 func (x *InventoryQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1303,7 +1364,7 @@ func (x *InventoryQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InventoryQuery.ProtoReflect.Descriptor instead.
 func (*InventoryQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *InventoryQuery) GetPart() InventoryQuery_Part {
@@ -1357,7 +1418,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1369,7 +1430,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1382,7 +1443,7 @@ func (x *Inventory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Inventory.ProtoReflect.Descriptor instead.
 func (*Inventory) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Inventory) GetConversations() []*View {
@@ -1438,7 +1499,7 @@ type LostCount struct {
 
 func (x *LostCount) Reset() {
 	*x = LostCount{}
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1450,7 +1511,7 @@ func (x *LostCount) String() string {
 func (*LostCount) ProtoMessage() {}
 
 func (x *LostCount) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1463,7 +1524,7 @@ func (x *LostCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostCount.ProtoReflect.Descriptor instead.
 func (*LostCount) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *LostCount) GetConv() []byte {
@@ -1492,7 +1553,7 @@ type PinnedMember struct {
 
 func (x *PinnedMember) Reset() {
 	*x = PinnedMember{}
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1504,7 +1565,7 @@ func (x *PinnedMember) String() string {
 func (*PinnedMember) ProtoMessage() {}
 
 func (x *PinnedMember) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1517,7 +1578,7 @@ func (x *PinnedMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinnedMember.ProtoReflect.Descriptor instead.
 func (*PinnedMember) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *PinnedMember) GetUser() string {
@@ -1555,7 +1616,7 @@ type RemovalRequest struct {
 
 func (x *RemovalRequest) Reset() {
 	*x = RemovalRequest{}
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1567,7 +1628,7 @@ func (x *RemovalRequest) String() string {
 func (*RemovalRequest) ProtoMessage() {}
 
 func (x *RemovalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1580,7 +1641,7 @@ func (x *RemovalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalRequest.ProtoReflect.Descriptor instead.
 func (*RemovalRequest) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RemovalRequest) GetStep() RemovalRequest_Step {
@@ -1635,7 +1696,7 @@ type RemovalReply struct {
 
 func (x *RemovalReply) Reset() {
 	*x = RemovalReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1647,7 +1708,7 @@ func (x *RemovalReply) String() string {
 func (*RemovalReply) ProtoMessage() {}
 
 func (x *RemovalReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1660,7 +1721,7 @@ func (x *RemovalReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalReply.ProtoReflect.Descriptor instead.
 func (*RemovalReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RemovalReply) GetStandby() string {
@@ -1737,7 +1798,7 @@ type ForwardedQuery struct {
 
 func (x *ForwardedQuery) Reset() {
 	*x = ForwardedQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1749,7 +1810,7 @@ func (x *ForwardedQuery) String() string {
 func (*ForwardedQuery) ProtoMessage() {}
 
 func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1762,7 +1823,7 @@ func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardedQuery.ProtoReflect.Descriptor instead.
 func (*ForwardedQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *ForwardedQuery) GetAuthor() string {
@@ -1792,7 +1853,7 @@ type FilesQuery struct {
 
 func (x *FilesQuery) Reset() {
 	*x = FilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1804,7 +1865,7 @@ func (x *FilesQuery) String() string {
 func (*FilesQuery) ProtoMessage() {}
 
 func (x *FilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1817,7 +1878,7 @@ func (x *FilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesQuery.ProtoReflect.Descriptor instead.
 func (*FilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *FilesQuery) GetIds() []string {
@@ -1852,7 +1913,7 @@ type NotificationsQuery struct {
 
 func (x *NotificationsQuery) Reset() {
 	*x = NotificationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1864,7 +1925,7 @@ func (x *NotificationsQuery) String() string {
 func (*NotificationsQuery) ProtoMessage() {}
 
 func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1877,7 +1938,7 @@ func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsQuery.ProtoReflect.Descriptor instead.
 func (*NotificationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *NotificationsQuery) GetUsers() []string {
@@ -1907,7 +1968,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1919,7 +1980,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1932,7 +1993,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -1974,7 +2035,7 @@ type ContactsQuery struct {
 
 func (x *ContactsQuery) Reset() {
 	*x = ContactsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1986,7 +2047,7 @@ func (x *ContactsQuery) String() string {
 func (*ContactsQuery) ProtoMessage() {}
 
 func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1999,7 +2060,7 @@ func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsQuery.ProtoReflect.Descriptor instead.
 func (*ContactsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ContactsQuery) GetUser() string {
@@ -2027,7 +2088,7 @@ type BlocksQuery struct {
 
 func (x *BlocksQuery) Reset() {
 	*x = BlocksQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2039,7 +2100,7 @@ func (x *BlocksQuery) String() string {
 func (*BlocksQuery) ProtoMessage() {}
 
 func (x *BlocksQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2052,7 +2113,7 @@ func (x *BlocksQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlocksQuery.ProtoReflect.Descriptor instead.
 func (*BlocksQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *BlocksQuery) GetBy() string {
@@ -2080,7 +2141,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2092,7 +2153,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2105,7 +2166,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Block) GetBy() string {
@@ -2134,7 +2195,7 @@ type JoinedConversationsQuery struct {
 
 func (x *JoinedConversationsQuery) Reset() {
 	*x = JoinedConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2146,7 +2207,7 @@ func (x *JoinedConversationsQuery) String() string {
 func (*JoinedConversationsQuery) ProtoMessage() {}
 
 func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2159,7 +2220,7 @@ func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinedConversationsQuery.ProtoReflect.Descriptor instead.
 func (*JoinedConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *JoinedConversationsQuery) GetUser() string {
@@ -2194,7 +2255,7 @@ type UnfinishedMovesQuery struct {
 
 func (x *UnfinishedMovesQuery) Reset() {
 	*x = UnfinishedMovesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2206,7 +2267,7 @@ func (x *UnfinishedMovesQuery) String() string {
 func (*UnfinishedMovesQuery) ProtoMessage() {}
 
 func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2219,7 +2280,7 @@ func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnfinishedMovesQuery.ProtoReflect.Descriptor instead.
 func (*UnfinishedMovesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *UnfinishedMovesQuery) GetBefore() int64 {
@@ -2246,7 +2307,7 @@ type UserHomesQuery struct {
 
 func (x *UserHomesQuery) Reset() {
 	*x = UserHomesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2258,7 +2319,7 @@ func (x *UserHomesQuery) String() string {
 func (*UserHomesQuery) ProtoMessage() {}
 
 func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2271,7 +2332,7 @@ func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHomesQuery.ProtoReflect.Descriptor instead.
 func (*UserHomesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *UserHomesQuery) GetAfter() string {
@@ -2298,7 +2359,7 @@ type ReadMarkQuery struct {
 
 func (x *ReadMarkQuery) Reset() {
 	*x = ReadMarkQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2310,7 +2371,7 @@ func (x *ReadMarkQuery) String() string {
 func (*ReadMarkQuery) ProtoMessage() {}
 
 func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2323,7 +2384,7 @@ func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMarkQuery.ProtoReflect.Descriptor instead.
 func (*ReadMarkQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReadMarkQuery) GetConv() []byte {
@@ -2351,7 +2412,7 @@ type MembershipQuery struct {
 
 func (x *MembershipQuery) Reset() {
 	*x = MembershipQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2363,7 +2424,7 @@ func (x *MembershipQuery) String() string {
 func (*MembershipQuery) ProtoMessage() {}
 
 func (x *MembershipQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2376,7 +2437,7 @@ func (x *MembershipQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipQuery.ProtoReflect.Descriptor instead.
 func (*MembershipQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *MembershipQuery) GetUser() string {
@@ -2403,7 +2464,7 @@ type ReconcileQuery struct {
 
 func (x *ReconcileQuery) Reset() {
 	*x = ReconcileQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2415,7 +2476,7 @@ func (x *ReconcileQuery) String() string {
 func (*ReconcileQuery) ProtoMessage() {}
 
 func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2428,7 +2489,7 @@ func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileQuery.ProtoReflect.Descriptor instead.
 func (*ReconcileQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *ReconcileQuery) GetRegion() string {
@@ -2457,7 +2518,7 @@ type ChangesQuery struct {
 
 func (x *ChangesQuery) Reset() {
 	*x = ChangesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2469,7 +2530,7 @@ func (x *ChangesQuery) String() string {
 func (*ChangesQuery) ProtoMessage() {}
 
 func (x *ChangesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2482,7 +2543,7 @@ func (x *ChangesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesQuery.ProtoReflect.Descriptor instead.
 func (*ChangesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ChangesQuery) GetConv() []byte {
@@ -2517,7 +2578,7 @@ type MessagesQuery struct {
 
 func (x *MessagesQuery) Reset() {
 	*x = MessagesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2529,7 +2590,7 @@ func (x *MessagesQuery) String() string {
 func (*MessagesQuery) ProtoMessage() {}
 
 func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2542,7 +2603,7 @@ func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagesQuery.ProtoReflect.Descriptor instead.
 func (*MessagesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *MessagesQuery) GetConv() []byte {
@@ -2570,7 +2631,7 @@ type EventQuery struct {
 
 func (x *EventQuery) Reset() {
 	*x = EventQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2582,7 +2643,7 @@ func (x *EventQuery) String() string {
 func (*EventQuery) ProtoMessage() {}
 
 func (x *EventQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2595,7 +2656,7 @@ func (x *EventQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventQuery.ProtoReflect.Descriptor instead.
 func (*EventQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EventQuery) GetConv() []byte {
@@ -2630,7 +2691,7 @@ type ConversationsQuery struct {
 
 func (x *ConversationsQuery) Reset() {
 	*x = ConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2642,7 +2703,7 @@ func (x *ConversationsQuery) String() string {
 func (*ConversationsQuery) ProtoMessage() {}
 
 func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2655,7 +2716,7 @@ func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsQuery.ProtoReflect.Descriptor instead.
 func (*ConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *ConversationsQuery) GetUser() string {
@@ -2691,7 +2752,7 @@ type MembersQuery struct {
 
 func (x *MembersQuery) Reset() {
 	*x = MembersQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2703,7 +2764,7 @@ func (x *MembersQuery) String() string {
 func (*MembersQuery) ProtoMessage() {}
 
 func (x *MembersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2716,7 +2777,7 @@ func (x *MembersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersQuery.ProtoReflect.Descriptor instead.
 func (*MembersQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *MembersQuery) GetConv() []byte {
@@ -2770,7 +2831,7 @@ type PageQuery struct {
 
 func (x *PageQuery) Reset() {
 	*x = PageQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2782,7 +2843,7 @@ func (x *PageQuery) String() string {
 func (*PageQuery) ProtoMessage() {}
 
 func (x *PageQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2795,7 +2856,7 @@ func (x *PageQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageQuery.ProtoReflect.Descriptor instead.
 func (*PageQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *PageQuery) GetConv() []byte {
@@ -2905,6 +2966,8 @@ func (x *PageQuery) GetReactionsTo() *logpb.Pos {
 
 type AskReply struct {
 	state                protoimpl.MessageState        `protogen:"open.v1"`
+	Gathered             []*AskReply                   `protobuf:"bytes,4800,rep,name=gathered,proto3" json:"gathered,omitempty"` // in the order of the queries
+	Failed               bool                          `protobuf:"varint,4801,opt,name=failed,proto3" json:"failed,omitempty"`    // in gathered: the query has failed, and the caller must send it alone to learn why
 	Failovers            []*logpb.Failover             `protobuf:"bytes,280,rep,name=failovers,proto3" json:"failovers,omitempty"`
 	LastRow              uint64                        `protobuf:"varint,1,opt,name=last_row,json=lastRow,proto3" json:"last_row,omitempty"`
 	Bootstrap            *logpb.Bootstrap              `protobuf:"bytes,2,opt,name=bootstrap,proto3" json:"bootstrap,omitempty"`
@@ -2970,7 +3033,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2982,7 +3045,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2995,7 +3058,21 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
+}
+
+func (x *AskReply) GetGathered() []*AskReply {
+	if x != nil {
+		return x.Gathered
+	}
+	return nil
+}
+
+func (x *AskReply) GetFailed() bool {
+	if x != nil {
+		return x.Failed
+	}
+	return false
 }
 
 func (x *AskReply) GetFailovers() []*logpb.Failover {
@@ -3427,7 +3504,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3439,7 +3516,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3452,7 +3529,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *Found) GetMessages() []*FoundMessage {
@@ -3515,7 +3592,7 @@ type EarlierMessages struct {
 
 func (x *EarlierMessages) Reset() {
 	*x = EarlierMessages{}
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3527,7 +3604,7 @@ func (x *EarlierMessages) String() string {
 func (*EarlierMessages) ProtoMessage() {}
 
 func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3540,7 +3617,7 @@ func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierMessages.ProtoReflect.Descriptor instead.
 func (*EarlierMessages) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *EarlierMessages) GetRegion() string {
@@ -3568,7 +3645,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3580,7 +3657,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3593,7 +3670,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *FoundMessage) GetMessage() *logpb.Event {
@@ -3630,7 +3707,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3642,7 +3719,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3655,7 +3732,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *Contact) GetUser() string {
@@ -3730,7 +3807,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_region_querypb_query_proto_msgTypes[32]
+	mi := &file_region_querypb_query_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3742,7 +3819,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[32]
+	mi := &file_region_querypb_query_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3755,7 +3832,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{32}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *View) GetId() []byte {
@@ -4026,7 +4103,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_region_querypb_query_proto_msgTypes[33]
+	mi := &file_region_querypb_query_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4038,7 +4115,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[33]
+	mi := &file_region_querypb_query_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4051,7 +4128,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{33}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *Unread) GetMessages() uint32 {
@@ -4114,7 +4191,7 @@ type EditedMentions struct {
 
 func (x *EditedMentions) Reset() {
 	*x = EditedMentions{}
-	mi := &file_region_querypb_query_proto_msgTypes[34]
+	mi := &file_region_querypb_query_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4126,7 +4203,7 @@ func (x *EditedMentions) String() string {
 func (*EditedMentions) ProtoMessage() {}
 
 func (x *EditedMentions) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[34]
+	mi := &file_region_querypb_query_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4139,7 +4216,7 @@ func (x *EditedMentions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditedMentions.ProtoReflect.Descriptor instead.
 func (*EditedMentions) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{34}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *EditedMentions) GetMentions() uint32 {
@@ -4160,7 +4237,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xa9\x18\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe8\x18\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4234,10 +4311,13 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x0estore_position\x18\xc0\a \x01(\bH\x00R\rstorePosition\x12$\n" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
 	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12!\n" +
-	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12\x16\n" +
+	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12=\n" +
+	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06member\x12\x17\n" +
 	"\x06reader\x18\xe8  \x01(\tR\x06readerB\x04\n" +
-	"\x02of\"\xb3\x01\n" +
+	"\x02of\"F\n" +
+	"\rGatheredQuery\x125\n" +
+	"\aqueries\x18\x01 \x03(\v2\x1b.parley.query.v1.AskRequestR\aqueries\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05query\x18\x02 \x01(\tR\x05query\x12\x14\n" +
@@ -4382,8 +4462,10 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\x88\x16\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd9\x16\n" +
 	"\bAskReply\x126\n" +
+	"\bgathered\x18\xc0% \x03(\v2\x19.parley.query.v1.AskReplyR\bgathered\x12\x17\n" +
+	"\x06failed\x18\xc1% \x01(\bR\x06failed\x126\n" +
 	"\tfailovers\x18\x98\x02 \x03(\v2\x17.parley.log.v1.FailoverR\tfailovers\x12\x19\n" +
 	"\blast_row\x18\x01 \x01(\x04R\alastRow\x126\n" +
 	"\tbootstrap\x18\x02 \x01(\v2\x18.parley.log.v1.BootstrapR\tbootstrap\x12\x12\n" +
@@ -4545,205 +4627,209 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 }
 
 var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
 var file_region_querypb_query_proto_goTypes = []any{
 	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
 	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
 	(*AskRequest)(nil),                 // 2: parley.query.v1.AskRequest
-	(*SearchQuery)(nil),                // 3: parley.query.v1.SearchQuery
-	(*InventoryQuery)(nil),             // 4: parley.query.v1.InventoryQuery
-	(*Inventory)(nil),                  // 5: parley.query.v1.Inventory
-	(*LostCount)(nil),                  // 6: parley.query.v1.LostCount
-	(*PinnedMember)(nil),               // 7: parley.query.v1.PinnedMember
-	(*RemovalRequest)(nil),             // 8: parley.query.v1.RemovalRequest
-	(*RemovalReply)(nil),               // 9: parley.query.v1.RemovalReply
-	(*ForwardedQuery)(nil),             // 10: parley.query.v1.ForwardedQuery
-	(*FilesQuery)(nil),                 // 11: parley.query.v1.FilesQuery
-	(*NotificationsQuery)(nil),         // 12: parley.query.v1.NotificationsQuery
-	(*ProfilesQuery)(nil),              // 13: parley.query.v1.ProfilesQuery
-	(*ContactsQuery)(nil),              // 14: parley.query.v1.ContactsQuery
-	(*BlocksQuery)(nil),                // 15: parley.query.v1.BlocksQuery
-	(*Block)(nil),                      // 16: parley.query.v1.Block
-	(*JoinedConversationsQuery)(nil),   // 17: parley.query.v1.JoinedConversationsQuery
-	(*UnfinishedMovesQuery)(nil),       // 18: parley.query.v1.UnfinishedMovesQuery
-	(*UserHomesQuery)(nil),             // 19: parley.query.v1.UserHomesQuery
-	(*ReadMarkQuery)(nil),              // 20: parley.query.v1.ReadMarkQuery
-	(*MembershipQuery)(nil),            // 21: parley.query.v1.MembershipQuery
-	(*ReconcileQuery)(nil),             // 22: parley.query.v1.ReconcileQuery
-	(*ChangesQuery)(nil),               // 23: parley.query.v1.ChangesQuery
-	(*MessagesQuery)(nil),              // 24: parley.query.v1.MessagesQuery
-	(*EventQuery)(nil),                 // 25: parley.query.v1.EventQuery
-	(*ConversationsQuery)(nil),         // 26: parley.query.v1.ConversationsQuery
-	(*MembersQuery)(nil),               // 27: parley.query.v1.MembersQuery
-	(*PageQuery)(nil),                  // 28: parley.query.v1.PageQuery
-	(*AskReply)(nil),                   // 29: parley.query.v1.AskReply
-	(*Found)(nil),                      // 30: parley.query.v1.Found
-	(*EarlierMessages)(nil),            // 31: parley.query.v1.EarlierMessages
-	(*FoundMessage)(nil),               // 32: parley.query.v1.FoundMessage
-	(*Contact)(nil),                    // 33: parley.query.v1.Contact
-	(*View)(nil),                       // 34: parley.query.v1.View
-	(*Unread)(nil),                     // 35: parley.query.v1.Unread
-	(*EditedMentions)(nil),             // 36: parley.query.v1.EditedMentions
-	(*logpb.ListQuery)(nil),            // 37: parley.log.v1.ListQuery
-	(*logpb.RoamersQuery)(nil),         // 38: parley.log.v1.RoamersQuery
-	(*logpb.Revocation)(nil),           // 39: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 40: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 41: parley.log.v1.LoginsQuery
-	(*logpb.ActivityQuery)(nil),        // 42: parley.log.v1.ActivityQuery
-	(*logpb.RoomsQuery)(nil),           // 43: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 44: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 45: parley.log.v1.Report
-	(*logpb.SignedSets)(nil),           // 46: parley.log.v1.SignedSets
-	(*logpb.RetentionQuery)(nil),       // 47: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 48: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 49: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 50: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 51: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 52: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 53: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 54: parley.log.v1.LinkPosition
-	(*logpb.Roster)(nil),               // 55: parley.log.v1.Roster
-	(*logpb.Event)(nil),                // 56: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 57: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 58: parley.log.v1.Member
-	(*logpb.ReadMark)(nil),             // 59: parley.log.v1.ReadMark
-	(*logpb.ConversationSnapshot)(nil), // 60: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 61: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 62: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 63: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 64: parley.log.v1.RetentionReply
-	(*logpb.Changes)(nil),              // 65: parley.log.v1.Changes
-	(*logpb.Bot)(nil),                  // 66: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 67: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 68: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 69: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 70: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 71: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 72: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 73: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 74: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 75: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 76: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 77: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 78: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 79: parley.log.v1.KeysInUse
-	(*logpb.Grace)(nil),                // 80: parley.log.v1.Grace
-	(*logpb.RoomSettings)(nil),         // 81: parley.log.v1.RoomSettings
+	(*GatheredQuery)(nil),              // 3: parley.query.v1.GatheredQuery
+	(*SearchQuery)(nil),                // 4: parley.query.v1.SearchQuery
+	(*InventoryQuery)(nil),             // 5: parley.query.v1.InventoryQuery
+	(*Inventory)(nil),                  // 6: parley.query.v1.Inventory
+	(*LostCount)(nil),                  // 7: parley.query.v1.LostCount
+	(*PinnedMember)(nil),               // 8: parley.query.v1.PinnedMember
+	(*RemovalRequest)(nil),             // 9: parley.query.v1.RemovalRequest
+	(*RemovalReply)(nil),               // 10: parley.query.v1.RemovalReply
+	(*ForwardedQuery)(nil),             // 11: parley.query.v1.ForwardedQuery
+	(*FilesQuery)(nil),                 // 12: parley.query.v1.FilesQuery
+	(*NotificationsQuery)(nil),         // 13: parley.query.v1.NotificationsQuery
+	(*ProfilesQuery)(nil),              // 14: parley.query.v1.ProfilesQuery
+	(*ContactsQuery)(nil),              // 15: parley.query.v1.ContactsQuery
+	(*BlocksQuery)(nil),                // 16: parley.query.v1.BlocksQuery
+	(*Block)(nil),                      // 17: parley.query.v1.Block
+	(*JoinedConversationsQuery)(nil),   // 18: parley.query.v1.JoinedConversationsQuery
+	(*UnfinishedMovesQuery)(nil),       // 19: parley.query.v1.UnfinishedMovesQuery
+	(*UserHomesQuery)(nil),             // 20: parley.query.v1.UserHomesQuery
+	(*ReadMarkQuery)(nil),              // 21: parley.query.v1.ReadMarkQuery
+	(*MembershipQuery)(nil),            // 22: parley.query.v1.MembershipQuery
+	(*ReconcileQuery)(nil),             // 23: parley.query.v1.ReconcileQuery
+	(*ChangesQuery)(nil),               // 24: parley.query.v1.ChangesQuery
+	(*MessagesQuery)(nil),              // 25: parley.query.v1.MessagesQuery
+	(*EventQuery)(nil),                 // 26: parley.query.v1.EventQuery
+	(*ConversationsQuery)(nil),         // 27: parley.query.v1.ConversationsQuery
+	(*MembersQuery)(nil),               // 28: parley.query.v1.MembersQuery
+	(*PageQuery)(nil),                  // 29: parley.query.v1.PageQuery
+	(*AskReply)(nil),                   // 30: parley.query.v1.AskReply
+	(*Found)(nil),                      // 31: parley.query.v1.Found
+	(*EarlierMessages)(nil),            // 32: parley.query.v1.EarlierMessages
+	(*FoundMessage)(nil),               // 33: parley.query.v1.FoundMessage
+	(*Contact)(nil),                    // 34: parley.query.v1.Contact
+	(*View)(nil),                       // 35: parley.query.v1.View
+	(*Unread)(nil),                     // 36: parley.query.v1.Unread
+	(*EditedMentions)(nil),             // 37: parley.query.v1.EditedMentions
+	(*logpb.ListQuery)(nil),            // 38: parley.log.v1.ListQuery
+	(*logpb.RoamersQuery)(nil),         // 39: parley.log.v1.RoamersQuery
+	(*logpb.Revocation)(nil),           // 40: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 42: parley.log.v1.LoginsQuery
+	(*logpb.ActivityQuery)(nil),        // 43: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 45: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 46: parley.log.v1.Report
+	(*logpb.SignedSets)(nil),           // 47: parley.log.v1.SignedSets
+	(*logpb.RetentionQuery)(nil),       // 48: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 49: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 50: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 51: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 52: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 53: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 54: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 55: parley.log.v1.LinkPosition
+	(*logpb.Roster)(nil),               // 56: parley.log.v1.Roster
+	(*logpb.Event)(nil),                // 57: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 58: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 59: parley.log.v1.Member
+	(*logpb.ReadMark)(nil),             // 60: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 61: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 62: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 63: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 64: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 65: parley.log.v1.RetentionReply
+	(*logpb.Changes)(nil),              // 66: parley.log.v1.Changes
+	(*logpb.Bot)(nil),                  // 67: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 68: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 69: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 70: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 71: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 72: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 73: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 74: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 75: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 76: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 77: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 78: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 79: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 80: parley.log.v1.KeysInUse
+	(*logpb.Grace)(nil),                // 81: parley.log.v1.Grace
+	(*logpb.RoomSettings)(nil),         // 82: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
-	25,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
-	26,  // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
-	27,  // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
-	28,  // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
-	22,  // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
-	20,  // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
-	21,  // 6: parley.query.v1.AskRequest.membership:type_name -> parley.query.v1.MembershipQuery
-	19,  // 7: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
-	17,  // 8: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
-	4,   // 9: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	37,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
-	18,  // 11: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	38,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
-	39,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
-	14,  // 14: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	15,  // 15: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
-	11,  // 16: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	13,  // 17: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	40,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	41,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
-	12,  // 20: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	3,   // 21: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	42,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
-	43,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	24,  // 24: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	23,  // 25: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
-	44,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
-	24,  // 27: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	44,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
-	45,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	46,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
-	10,  // 31: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	47,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	0,   // 33: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	34,  // 34: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	6,   // 35: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	48,  // 36: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	49,  // 37: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	7,   // 38: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	50,  // 39: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,   // 40: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	4,   // 41: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	5,   // 42: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	16,  // 43: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
-	51,  // 44: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
-	51,  // 45: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
-	51,  // 46: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	51,  // 47: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	51,  // 48: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	51,  // 49: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
-	52,  // 50: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	53,  // 51: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	54,  // 52: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	51,  // 53: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	55,  // 54: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
-	56,  // 55: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	34,  // 56: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	57,  // 57: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	58,  // 58: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	59,  // 59: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	60,  // 60: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	61,  // 61: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	51,  // 62: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	49,  // 63: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	39,  // 64: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	62,  // 65: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	5,   // 66: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	63,  // 67: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	46,  // 68: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	64,  // 69: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	33,  // 70: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	16,  // 71: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	65,  // 72: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
-	66,  // 73: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	67,  // 74: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	68,  // 75: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	69,  // 76: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	70,  // 77: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	71,  // 78: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	48,  // 79: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	72,  // 80: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	73,  // 81: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	74,  // 82: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	30,  // 83: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	75,  // 84: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	76,  // 85: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	77,  // 86: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	51,  // 87: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
-	51,  // 88: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	50,  // 89: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	78,  // 90: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	79,  // 91: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	32,  // 92: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	31,  // 93: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	56,  // 94: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	56,  // 95: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	58,  // 96: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	51,  // 97: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	51,  // 98: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	56,  // 99: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	56,  // 100: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	56,  // 101: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	51,  // 102: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	80,  // 103: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
-	35,  // 104: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	81,  // 105: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	50,  // 106: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	36,  // 107: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	108, // [108:108] is the sub-list for method output_type
-	108, // [108:108] is the sub-list for method input_type
-	108, // [108:108] is the sub-list for extension type_name
-	108, // [108:108] is the sub-list for extension extendee
-	0,   // [0:108] is the sub-list for field type_name
+	26,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
+	27,  // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
+	28,  // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
+	29,  // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
+	23,  // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
+	21,  // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
+	22,  // 6: parley.query.v1.AskRequest.membership:type_name -> parley.query.v1.MembershipQuery
+	20,  // 7: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
+	18,  // 8: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
+	5,   // 9: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
+	38,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	19,  // 11: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	39,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
+	40,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	15,  // 14: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
+	16,  // 15: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
+	12,  // 16: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	14,  // 17: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	41,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	42,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	13,  // 20: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	4,   // 21: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	43,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	44,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	25,  // 24: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	24,  // 25: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
+	45,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	25,  // 27: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	45,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
+	46,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	47,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
+	11,  // 31: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	48,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	3,   // 33: parley.query.v1.AskRequest.gathered:type_name -> parley.query.v1.GatheredQuery
+	2,   // 34: parley.query.v1.GatheredQuery.queries:type_name -> parley.query.v1.AskRequest
+	0,   // 35: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	35,  // 36: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	7,   // 37: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	49,  // 38: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	50,  // 39: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	8,   // 40: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	51,  // 41: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,   // 42: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	5,   // 43: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	6,   // 44: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	17,  // 45: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	52,  // 46: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
+	52,  // 47: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
+	52,  // 48: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	52,  // 49: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	52,  // 50: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	52,  // 51: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
+	30,  // 52: parley.query.v1.AskReply.gathered:type_name -> parley.query.v1.AskReply
+	53,  // 53: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	54,  // 54: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	55,  // 55: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	52,  // 56: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	56,  // 57: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
+	57,  // 58: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	35,  // 59: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	58,  // 60: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	59,  // 61: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	60,  // 62: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	61,  // 63: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	62,  // 64: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	52,  // 65: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	50,  // 66: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	40,  // 67: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	63,  // 68: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	6,   // 69: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	64,  // 70: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	47,  // 71: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	65,  // 72: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	34,  // 73: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	17,  // 74: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	66,  // 75: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	67,  // 76: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	68,  // 77: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	69,  // 78: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	70,  // 79: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	71,  // 80: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	72,  // 81: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	49,  // 82: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	73,  // 83: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	74,  // 84: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	75,  // 85: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	31,  // 86: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	76,  // 87: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	77,  // 88: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	78,  // 89: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	52,  // 90: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
+	52,  // 91: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	51,  // 92: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	79,  // 93: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	80,  // 94: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	33,  // 95: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	32,  // 96: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	57,  // 97: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	57,  // 98: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	59,  // 99: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	52,  // 100: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	52,  // 101: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	57,  // 102: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	57,  // 103: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	57,  // 104: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	52,  // 105: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	81,  // 106: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
+	36,  // 107: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	82,  // 108: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	51,  // 109: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	37,  // 110: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	111, // [111:111] is the sub-list for method output_type
+	111, // [111:111] is the sub-list for method input_type
+	111, // [111:111] is the sub-list for extension type_name
+	111, // [111:111] is the sub-list for extension extendee
+	0,   // [0:111] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4812,6 +4898,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_StoredZones)(nil),
 		(*AskRequest_Placement)(nil),
 		(*AskRequest_KeysInUse)(nil),
+		(*AskRequest_Gathered)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4819,7 +4906,7 @@ func file_region_querypb_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   35,
+			NumMessages:   36,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -2,7 +2,7 @@
 // whichever node leads it.
 //
 // Each query is one value that has the caller's half and the leader's half: see query.go. Queries are filed by
-// feature, next to the methods of Shard that run them.
+// feature, next to the methods of Shard that run them. A Gathering sends several in one request to each leader.
 //
 // # Guarantees
 //

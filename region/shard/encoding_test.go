@@ -32,6 +32,7 @@ func call(method any, args ...any) example { return example{method, args} }
 // examples returns calls that find something in the fixture. Each query needs at least one.
 func examples(f *fixture) []example {
 	return []example{
+		call(readGathered, f.room),
 		call(shard.Shard.Bootstrap),
 		call(shard.Shard.Placement),
 		call(shard.Shard.KeysInUse),

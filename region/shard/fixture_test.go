@@ -15,7 +15,7 @@ import (
 
 // fixture is a shard that has something for each query to find.
 type fixture struct {
-	t     *testing.T
+	t     testing.TB
 	shard shard.Shard
 
 	room    event.Conv  // of ann, ben, and dan from the region bb
@@ -24,7 +24,7 @@ type fixture struct {
 	file    string      // attached to a message in the room
 }
 
-func newFixture(t *testing.T) *fixture {
+func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	f := &fixture{t: t, shard: regiontest.Open(t, 1, nil)[0], room: event.NewRoom()}
 	f.addUsers()

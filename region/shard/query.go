@@ -53,10 +53,12 @@ type noArgs struct{}
 // answerer is the leader's half of a query.
 type answerer interface {
 	answer(context.Context, Shard, *request) (*reply, error)
+	// decode returns the query in a request as a part of a gatheredQuery, or nil if the request is invalid.
+	decode(*request) gatheredCall
 }
 
 // answerers has the registered queries by their field of AskRequest. It does not change after initialization.
-var answerers = make(map[reflect.Type]answerer)
+var answerers = map[reflect.Type]answerer{reflect.TypeFor[*querypb.AskRequest_Gathered](): gatheredAnswerer{}}
 
 // register makes Answer serve a query, under the field of AskRequest that its encodeRequest sets. It panics if that
 // field already has a query.
@@ -77,7 +79,12 @@ func (q *query[A, R]) ask(ctx context.Context, s Shard, args A) (result R, err e
 		c.reader = ReaderOf(ctx)
 	}
 
-	switch err := s.Query(ctx, c); {
+	isAnswered, err := c.takeGathered(ctx, s)
+	if !isAnswered {
+		err = s.Query(ctx, c)
+	}
+
+	switch {
 	case err == nil:
 		return c.result, nil
 	case q.emptyIfUnsupported && errors.Is(err, ErrUnsupported):
@@ -146,13 +153,12 @@ type call[A, R any] struct {
 	result R
 }
 
-func (c *call[A, R]) Run(ctx context.Context, view commitlog.LeaderView) (err error) {
+func (c *call[A, R]) Run(ctx context.Context, view commitlog.LeaderView) error {
 	if !c.query.isBulk { // only the disk can make it slow
 		defer admission.LeaveIfSlow(ctx)()
 	}
 
-	c.result, err = c.query.read(leader{view, ctx}, c.args)
-	return err
+	return c.read(leader{view, ctx})
 }
 
 func (c *call[A, R]) Request() *request {
@@ -164,15 +170,23 @@ func (c *call[A, R]) Request() *request {
 func (c *call[A, R]) Reader() string { return c.reader }
 
 func (c *call[A, R]) Receive(a *reply) (err error) {
-	if ms := a.GetBusyRetryMs(); ms > 0 {
-		busy := &admission.BusyError{RetryAfter: time.Duration(ms) * time.Millisecond}
-		return fmt.Errorf("%w: %w", ErrUnavailable, busy)
+	if err := busyError(a); err != nil {
+		return err
 	}
 	if a.GetNotMember() && c.query.memberOf != nil {
 		return state.NotMember(c.query.memberOf(c.args))
 	}
 	c.result, err = c.query.decodeReply(a)
 	return err
+}
+
+// busyError returns the error for a reply from a leader that has no time for the query, or nil.
+func busyError(a *reply) error {
+	ms := a.GetBusyRetryMs()
+	if ms <= 0 {
+		return nil
+	}
+	return fmt.Errorf("%w: %w", ErrUnavailable, &admission.BusyError{RetryAfter: time.Duration(ms) * time.Millisecond})
 }
 
 // ReadAsLeader calls read with a read-only view of the shard if this node leads it. Otherwise it fails with

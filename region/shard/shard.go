@@ -37,6 +37,16 @@ func (s Set) Of(conv event.Conv) Shard { return s[conv.Shard(len(s))] }
 // OfUser returns the shard that decides a user's home and stores their account.
 func (s Set) OfUser(user string) Shard { return s[event.UserShard(user, len(s))] }
 
+// SplitUsers returns users by the number of their shard, each in their order.
+func (s Set) SplitUsers(users []string) map[int][]string {
+	byShard := make(map[int][]string)
+	for _, user := range users {
+		number := event.UserShard(user, len(s))
+		byShard[number] = append(byShard[number], user)
+	}
+	return byShard
+}
+
 // NotOfUser returns all shards but OfUser.
 func (s Set) NotOfUser(user string) Set {
 	own := event.UserShard(user, len(s))
