@@ -30,8 +30,9 @@ func (l load) String() string { return fmt.Sprintf("%s %v/s", l.workload, l.rate
 type figures struct {
 	bench.Result
 	Server struct {
-		CPUSeconds    float64 `json:"cpu_seconds"`
-		ResidentBytes int     `json:"resident_bytes"`
+		CPUSeconds        float64 `json:"cpu_seconds"`
+		ResidentBytes     int     `json:"resident_bytes"`
+		ProportionalBytes int     `json:"proportional_bytes"`
 	} `json:"server"`
 }
 
@@ -113,6 +114,8 @@ func measure(ctx context.Context, l load, service bench.Service, s *servers) (*f
 	}
 
 	f := &figures{Result: *result}
-	f.Server.CPUSeconds, f.Server.ResidentBytes = (after.cpu - before.cpu).Seconds(), after.resident
+	f.Server.CPUSeconds = (after.cpu - before.cpu).Seconds()
+	f.Server.ResidentBytes = after.resident
+	f.Server.ProportionalBytes = after.proportional
 	return f, nil
 }

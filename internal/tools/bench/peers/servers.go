@@ -71,6 +71,8 @@ func (s *servers) stop() error {
 type usage struct {
 	cpu      time.Duration
 	resident int // bytes
+	// proportional is resident, except that a page which processes share, such as one of a binary, counts only once.
+	proportional int
 }
 
 func (s *servers) usage() (all usage, err error) {
@@ -83,6 +85,12 @@ func (s *servers) usage() (all usage, err error) {
 		if err != nil {
 			return usage{}, err
 		}
+		mapped, err := p.ProcSMapsRollup()
+		if err != nil {
+			return usage{}, err
+		}
+
+		all.proportional += int(mapped.Pss)
 		all.cpu += time.Duration(stat.CPUTime() * float64(time.Second))
 		all.resident += stat.ResidentMemory()
 	}

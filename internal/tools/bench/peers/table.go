@@ -12,7 +12,7 @@ type table struct{ w *tabwriter.Writer }
 
 func newTable(out io.Writer) table {
 	t := table{tabwriter.NewWriter(out, 0, 0, 3, ' ', tabwriter.AlignRight)}
-	fmt.Fprintln(t.w, "LOAD\tSYSTEM\tP50, MS\tP99, MS\tCPU PER OP, µS\tMEMORY\tP50 VS PARLEY\tP99\tCPU\t")
+	fmt.Fprintln(t.w, "LOAD\tSYSTEM\tP50, MS\tP99, MS\tCPU PER OP, µS\tPROPORTIONAL MEMORY\tP50 VS PARLEY\tP99\tCPU\t")
 	return t
 }
 
@@ -73,6 +73,6 @@ func summarize(rounds []*figures) *summary {
 		p50:    spreadOf(func(f *figures) float64 { return f.Latency.P50 }),
 		p99:    spreadOf(func(f *figures) float64 { return f.Latency.P99 }),
 		cpu:    spreadOf((*figures).cpuMicros),
-		memory: spreadOf(func(f *figures) float64 { return float64(f.Server.ResidentBytes) }),
+		memory: spreadOf(func(f *figures) float64 { return float64(f.Server.ProportionalBytes) }),
 	}
 }

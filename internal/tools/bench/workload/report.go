@@ -47,6 +47,7 @@ type ServerUsage struct {
 	CPUMicrosPerDelivery float64 `json:"cpu_us_per_delivery,omitempty"`
 	ResidentBytes        int     `json:"resident_bytes"`
 	PeakResidentBytes    int     `json:"peak_resident_bytes"` // of the largest process
+	ProportionalBytes    int     `json:"proportional_bytes"`  // counts a page that nodes share only once
 	BytesPerConnection   int     `json:"bytes_per_connection,omitempty"`
 	// The most CPU time that any one node has used during the load, and the most disk space that one uses at its end.
 	// Both are missing if the nodes share a process.

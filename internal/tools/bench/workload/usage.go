@@ -36,7 +36,9 @@ type usage struct {
 	disk     int64           // bytes in the largest data directory
 	resident []int           // bytes, by process
 	peak     []int           // the most resident bytes so far, by process
-	at       time.Time
+	// proportional is the sum of resident, with each shared page divided among the processes that map it.
+	proportional int
+	at           time.Time
 }
 
 func (p *processes) usage() (usage, error) {
@@ -59,6 +61,10 @@ func (p *processes) usage() (usage, error) {
 			return u, err
 		}
 		u.peak = append(u.peak, int(status.VmHWM))
+
+		if mapped, err := process.ProcSMapsRollup(); err == nil { // a node that the load has killed has none
+			u.proportional += int(mapped.Pss)
+		}
 	}
 
 	for _, dir := range p.dataDirs {
@@ -125,7 +131,7 @@ func (p *processes) report(cfg *Config, result *bench.Result) *ServerUsage {
 
 	seconds := p.measured.at.Sub(p.began.at).Seconds()
 	each := p.reportEach(seconds)
-	s := &ServerUsage{}
+	s := &ServerUsage{ProportionalBytes: p.measured.proportional}
 	var busiest float64
 	for _, u := range each {
 		s.CPUSeconds += u.CPUSeconds
