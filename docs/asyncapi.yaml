@@ -84,6 +84,7 @@ channels:
       client.search: { $ref: '#/components/messages/client.search' }
       client.hello: { $ref: '#/components/messages/client.hello' }
       client.ping: { $ref: '#/components/messages/client.ping' }
+      client.sync: { $ref: '#/components/messages/client.sync' }
       client.thread: { $ref: '#/components/messages/client.thread' }
       client.threads: { $ref: '#/components/messages/client.threads' }
       server.activity: { $ref: '#/components/messages/server.activity' }
@@ -119,6 +120,9 @@ channels:
       server.goaway: { $ref: '#/components/messages/server.goaway' }
       server.outage: { $ref: '#/components/messages/server.outage' }
       server.progress: { $ref: '#/components/messages/server.progress' }
+      server.heartbeat: { $ref: '#/components/messages/server.heartbeat' }
+      server.synced: { $ref: '#/components/messages/server.synced' }
+      server.unchanged: { $ref: '#/components/messages/server.unchanged' }
       server.thread: { $ref: '#/components/messages/server.thread' }
       server.threads: { $ref: '#/components/messages/server.threads' }
       server.thread_mark: { $ref: '#/components/messages/server.thread_mark' }
@@ -559,6 +563,14 @@ operations:
     reply:
       channel: { $ref: '#/channels/socket' }
       messages: [{ $ref: '#/channels/socket/messages/server.pong' }, { $ref: '#/channels/socket/messages/server.error' }]
+  sync:
+    action: receive
+    summary: 'Makes the requests of a first screen together.'
+    channel: { $ref: '#/channels/socket' }
+    messages: [{ $ref: '#/channels/socket/messages/client.sync' }]
+    reply:
+      channel: { $ref: '#/channels/socket' }
+      messages: [{ $ref: '#/channels/socket/messages/server.synced' }, { $ref: '#/channels/socket/messages/server.error' }]
   thread:
     action: receive
     summary: 'Describes a thread, after following, unfollowing or marking it.'
@@ -594,6 +606,7 @@ operations:
       - $ref: '#/channels/socket/messages/server.goaway'
       - $ref: '#/channels/socket/messages/server.outage'
       - $ref: '#/channels/socket/messages/server.progress'
+      - $ref: '#/channels/socket/messages/server.heartbeat'
       - $ref: '#/channels/socket/messages/server.thread_mark'
 
 components:
@@ -818,6 +831,10 @@ components:
       name: ping
       summary: 'Checks the connection.'
       payload: { $ref: '#/components/schemas/client.ping' }
+    client.sync:
+      name: sync
+      summary: 'Makes the requests of a first screen together.'
+      payload: { $ref: '#/components/schemas/client.sync' }
     client.thread:
       name: thread
       summary: 'Describes a thread, after following, unfollowing or marking it.'
@@ -958,6 +975,18 @@ components:
       name: progress
       summary: 'A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`.'
       payload: { $ref: '#/components/schemas/server.progress' }
+    server.heartbeat:
+      name: heartbeat
+      summary: 'Shows that the connection works. Sent only to clients that set `heartbeat_ms` in `hello`.'
+      payload: { $ref: '#/components/schemas/server.heartbeat' }
+    server.synced:
+      name: synced
+      summary: 'The response to `sync`, which follows those of its parts.'
+      payload: { $ref: '#/components/schemas/server.synced' }
+    server.unchanged:
+      name: unchanged
+      summary: 'Replaces the response to a part of `sync` if the client has it already.'
+      payload: { $ref: '#/components/schemas/server.unchanged' }
     server.thread:
       name: thread
       summary: 'The response to `thread`.'
@@ -1007,6 +1036,8 @@ components:
     emailCode: { type: string, pattern: '^[0-9]{6}$', description: 'The confirmation code that was emailed to the address. It is valid for an hour.' }
     endpoint: { type: string, maxLength: 2048, pattern: '^https?://', description: 'The URL of a push service.' }
     roomOnly: { type: boolean, description: 'Replies that stay in their thread remain unread.' }
+    heartbeatInterval: { type: integer, minimum: 15000, maximum: 600000 }
+    digest: { type: string, maxLength: 64, description: 'Identifies the content of a response, apart from its `re`. It is valid on any node.' }
     client.activity:
       type: object
       required: [t, id]
@@ -1502,6 +1533,7 @@ components:
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, format: int64, description: 'For how long the client has wanted to be connected without a break, while its device was awake and online. Messages that it missed in that time count as late in SLO reports.' }
         progress: { type: boolean, description: 'The client wants `progress` frames.' }
         no_room_receipts: { type: boolean, description: 'The client declines other members'' read marks in rooms and groups. It still receives its user''s own marks, and those of one-to-one conversations. Earlier servers ignore this field.' }
+        heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Asks for a `heartbeat` frame at least this often, in milliseconds.' }
     client.ping:
       type: object
       required: [t, id]
@@ -1511,6 +1543,22 @@ components:
         rtt: { type: object, propertyNames: { $ref: '#/components/schemas/region' }, additionalProperties: { type: number, minimum: 0 }, description: 'The round trip that the client measured to each region, in milliseconds.' }
         away: { type: boolean, description: 'The user is not active on this client.' }
         waits: { type: array, maxItems: 100, items: { $ref: '#/components/schemas/wait' }, description: 'The waits of messages that were acknowledged late, and are not reported yet.' }
+        heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.' }
+    client.sync:
+      type: object
+      description: 'Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if `welcome` offers it.'
+      required: [t, id]
+      properties:
+        t: { const: sync }
+        id: { $ref: '#/components/schemas/id' }
+        watch: { $ref: '#/components/schemas/client.watch', description: 'Users who share no conversation with this user are skipped, and listed in `synced`.' }
+        threads: { $ref: '#/components/schemas/client.threads' }
+        activity: { $ref: '#/components/schemas/client.activity' }
+        notify: { $ref: '#/components/schemas/client.notify', description: 'It only reads the settings, so it has no field but `id`.' }
+        pins: { $ref: '#/components/schemas/client.pins' }
+        users: { $ref: '#/components/schemas/client.users' }
+        blocks: { $ref: '#/components/schemas/client.blocks' }
+        known: { type: array, maxItems: 16, items: { $ref: '#/components/schemas/digest' }, description: 'The digests of earlier responses that the client still has.' }
     client.thread:
       type: object
       description: 'The user''s state is private. It is kept for their 500 most recently active threads in a conversation, and may be dropped once the root and all replies are deleted or have expired.'
@@ -1619,6 +1667,7 @@ components:
         unread: { $ref: '#/components/schemas/unread' }
         group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
         last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.' }
+        hidden_upto: { $ref: '#/components/schemas/cursor', description: 'The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.' }
     server.conversations:
       type: object
       required: [t, re, conversations, more]
@@ -1867,6 +1916,8 @@ components:
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
         now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds. Only with `incomplete`.' }
         no_blocks: { type: boolean, description: 'The user blocks nobody, so the client needn''t request `blocks`. Without it, that is unknown.' }
+        sync: { type: boolean, description: 'The server supports the `sync` frame.' }
+        heartbeats: { type: boolean, description: 'The server will send the `heartbeat` frames that `hello` has asked for.' }
     server.pong:
       type: object
       required: [t, re]
@@ -1900,6 +1951,27 @@ components:
       required: [t]
       properties:
         t: { const: progress }
+    server.heartbeat:
+      type: object
+      required: [t, now]
+      properties:
+        t: { const: heartbeat }
+        now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds.' }
+    server.synced:
+      type: object
+      required: [t, re]
+      properties:
+        t: { const: synced }
+        re: { $ref: '#/components/schemas/id' }
+        digests: { type: array, items: { $ref: '#/components/schemas/partDigest' }, description: 'One for each response that is worth keeping, including the unchanged ones.' }
+        skipped: { type: array, items: { $ref: '#/components/schemas/user' }, description: 'The users of `watch` who aren''t watched.' }
+    server.unchanged:
+      type: object
+      required: [t, re, digest]
+      properties:
+        t: { const: unchanged }
+        re: { $ref: '#/components/schemas/id' }
+        digest: { $ref: '#/components/schemas/digest', description: 'One of those in `known`.' }
     server.thread:
       type: object
       required: [t, conv, root]
@@ -2141,6 +2213,13 @@ components:
       properties:
         name: { $ref: '#/components/schemas/region' }
         url: { type: string, format: uri, description: 'A base URL, as `https://host[:port]`.' }
+    partDigest:
+      type: object
+      description: 'The digest of the response to a part of `sync`.'
+      required: [re, digest]
+      properties:
+        re: { $ref: '#/components/schemas/id' }
+        digest: { $ref: '#/components/schemas/digest' }
     preview:
       type: object
       required: [id, from, ts]

@@ -2424,6 +2424,8 @@ components:
     emailCode: { type: string, pattern: '^[0-9]{6}$', description: 'The confirmation code that was emailed to the address. It is valid for an hour.' }
     endpoint: { type: string, maxLength: 2048, pattern: '^https?://', description: 'The URL of a push service.' }
     roomOnly: { type: boolean, description: 'Replies that stay in their thread remain unread.' }
+    heartbeatInterval: { type: integer, minimum: 15000, maximum: 600000 }
+    digest: { type: string, maxLength: 64, description: 'Identifies the content of a response, apart from its `re`. It is valid on any node.' }
     client.activity:
       type: object
       required: [t, id]
@@ -2919,6 +2921,7 @@ components:
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, format: int64, description: 'For how long the client has wanted to be connected without a break, while its device was awake and online. Messages that it missed in that time count as late in SLO reports.' }
         progress: { type: boolean, description: 'The client wants `progress` frames.' }
         no_room_receipts: { type: boolean, description: 'The client declines other members'' read marks in rooms and groups. It still receives its user''s own marks, and those of one-to-one conversations. Earlier servers ignore this field.' }
+        heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Asks for a `heartbeat` frame at least this often, in milliseconds.' }
     client.ping:
       type: object
       required: [t, id]
@@ -2928,6 +2931,22 @@ components:
         rtt: { type: object, propertyNames: { $ref: '#/components/schemas/region' }, additionalProperties: { type: number, minimum: 0 }, description: 'The round trip that the client measured to each region, in milliseconds.' }
         away: { type: boolean, description: 'The user is not active on this client.' }
         waits: { type: array, maxItems: 100, items: { $ref: '#/components/schemas/wait' }, description: 'The waits of messages that were acknowledged late, and are not reported yet.' }
+        heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.' }
+    client.sync:
+      type: object
+      description: 'Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if `welcome` offers it.'
+      required: [t, id]
+      properties:
+        t: { const: sync }
+        id: { $ref: '#/components/schemas/id' }
+        watch: { $ref: '#/components/schemas/client.watch', description: 'Users who share no conversation with this user are skipped, and listed in `synced`.' }
+        threads: { $ref: '#/components/schemas/client.threads' }
+        activity: { $ref: '#/components/schemas/client.activity' }
+        notify: { $ref: '#/components/schemas/client.notify', description: 'It only reads the settings, so it has no field but `id`.' }
+        pins: { $ref: '#/components/schemas/client.pins' }
+        users: { $ref: '#/components/schemas/client.users' }
+        blocks: { $ref: '#/components/schemas/client.blocks' }
+        known: { type: array, maxItems: 16, items: { $ref: '#/components/schemas/digest' }, description: 'The digests of earlier responses that the client still has.' }
     client.thread:
       type: object
       description: 'The user''s state is private. It is kept for their 500 most recently active threads in a conversation, and may be dropped once the root and all replies are deleted or have expired.'
@@ -3030,6 +3049,7 @@ components:
         unread: { $ref: '#/components/schemas/unread' }
         group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
         last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.' }
+        hidden_upto: { $ref: '#/components/schemas/cursor', description: 'The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.' }
     server.conversations:
       type: object
       required: [t, conversations, more]
@@ -3264,6 +3284,8 @@ components:
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
         now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds. Only with `incomplete`.' }
         no_blocks: { type: boolean, description: 'The user blocks nobody, so the client needn''t request `blocks`. Without it, that is unknown.' }
+        sync: { type: boolean, description: 'The server supports the `sync` frame.' }
+        heartbeats: { type: boolean, description: 'The server will send the `heartbeat` frames that `hello` has asked for.' }
     server.pong:
       type: object
       required: [t]
@@ -3295,6 +3317,25 @@ components:
       required: [t]
       properties:
         t: { const: progress }
+    server.heartbeat:
+      type: object
+      required: [t, now]
+      properties:
+        t: { const: heartbeat }
+        now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds.' }
+    server.synced:
+      type: object
+      required: [t]
+      properties:
+        t: { const: synced }
+        digests: { type: array, items: { $ref: '#/components/schemas/partDigest' }, description: 'One for each response that is worth keeping, including the unchanged ones.' }
+        skipped: { type: array, items: { $ref: '#/components/schemas/user' }, description: 'The users of `watch` who aren''t watched.' }
+    server.unchanged:
+      type: object
+      required: [t, digest]
+      properties:
+        t: { const: unchanged }
+        digest: { $ref: '#/components/schemas/digest', description: 'One of those in `known`.' }
     server.thread:
       type: object
       required: [t, conv, root]
@@ -3534,6 +3575,12 @@ components:
       properties:
         name: { $ref: '#/components/schemas/region' }
         url: { type: string, format: uri, description: 'A base URL, as `https://host[:port]`.' }
+    partDigest:
+      type: object
+      description: 'The digest of the response to a part of `sync`.'
+      required: [digest]
+      properties:
+        digest: { $ref: '#/components/schemas/digest' }
     preview:
       type: object
       required: [id, from, ts]

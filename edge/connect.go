@@ -17,6 +17,8 @@ type entryPoint struct {
 	node    string
 	nearest string // the region to which the client should move; may be empty
 
+	heartbeatPart int // see heartbeatParts
+
 	// Set only for a WebSocket on this node.
 	distances *nearest.Reporter
 	cookie    string // the token in the browser's session cookie, or ""

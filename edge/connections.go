@@ -3,25 +3,18 @@ package edge
 import (
 	"errors"
 	"maps"
+	"math/rand/v2"
 	"net"
 	"net/http"
 	"net/netip"
 	"slices"
-	"time"
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/internal/connection"
-	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region/link"
 )
-
-// heartbeatParts is the number of parts into which the connections are divided. They are checked one part at a time,
-// so that not all clients are pinged at once. With the default heartbeat, a part is due every 500 ms, together with the
-// node's other periodic work.
-const heartbeatParts = 60
 
 // BelowTLS returns the listener to pass to tls.NewListener in place of l. Without it, writing to a client through TLS
 // takes a goroutine.
@@ -46,18 +39,18 @@ func newConnectionSet() connectionSet {
 	return set
 }
 
-// add adds a connection, and returns the function that removes it.
-func (set *connectionSet) add(conn connection.Conn) (remove func()) {
+// add adds a connection. It returns the connection's part, and the function that removes it.
+func (set *connectionSet) add(conn connection.Conn) (part int, remove func()) {
 	socket, isSocket := conn.(*connection.Socket)
 	if !isSocket {
 		set.others[conn] = struct{}{}
-		return func() { delete(set.others, conn) }
+		return rand.N(heartbeatParts), func() { delete(set.others, conn) } //nolint:gosec // spreads the load
 	}
 
-	part := set.sockets[set.nextPart]
-	set.nextPart = (set.nextPart + 1) % heartbeatParts
-	part[socket] = struct{}{}
-	return func() { delete(part, socket) }
+	part = set.nextPart
+	set.nextPart = (part + 1) % heartbeatParts
+	set.sockets[part][socket] = struct{}{}
+	return part, func() { delete(set.sockets[part], socket) }
 }
 
 func (set *connectionSet) all() (all []connection.Conn) {
@@ -72,7 +65,8 @@ func (set *connectionSet) all() (all []connection.Conn) {
 // acceptLocked serves a new connection on another goroutine, and calls onEnd when it has ended. The caller holds
 // Server.mu, and has checked that the server is not draining.
 func (s *Server) acceptLocked(conn connection.Conn, entry entryPoint, onEnd func()) {
-	remove := s.conns.add(conn)
+	part, remove := s.conns.add(conn)
+	entry.heartbeatPart = part
 	s.serving.Add(1)
 	release := func() {
 		onEnd()
@@ -161,29 +155,4 @@ func (s *Server) connections() int {
 		n += len(part)
 	}
 	return n
-}
-
-// heartbeat checks each connection once in Config.Heartbeat: it pings the client, and closes connections that are
-// silent. One timer serves all connections. It also closes connections whose tokens have expired.
-func (s *Server) heartbeat() {
-	for beat := 0; ; beat = (beat + 1) % heartbeatParts {
-		select {
-		case <-s.ctx.Done():
-			return
-		case <-clock.Tick(s.cfg.Heartbeat / heartbeatParts):
-		}
-
-		now := s.cfg.Now()
-		s.mu.Lock()
-		for socket := range s.conns.sockets[beat] {
-			socket.Heartbeat(now, s.cfg.Heartbeat)
-		}
-		s.mu.Unlock()
-
-		if beat == 0 {
-			s.tokens.Expire(s.tokenTime(now))
-			s.userLimits.Prune(time.Now()) // rate limits use the real clock, not Config.Now
-			s.verifier.ForgetCached(tokens.CacheIdle)
-		}
-	}
 }

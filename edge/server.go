@@ -60,12 +60,13 @@ type Server struct {
 	// arrivals and departures count the clients whose hello was accepted.
 	arrivals, departures atomic.Uint64
 
-	mu       sync.Mutex
-	conns    connectionSet
-	relayed  map[connection.Conn]struct{} // the connections that a drain of the region sends away
-	sessions map[*session]struct{}
-	seen     map[*visit]sighting // the sessions of people that have begun or ended since storeSeen
-	draining bool
+	mu         sync.Mutex
+	conns      connectionSet
+	heartbeats heartbeatSet
+	relayed    map[connection.Conn]struct{} // the connections that a drain of the region sends away
+	sessions   map[*session]struct{}
+	seen       map[*visit]sighting // the sessions of people that have begun or ended since storeSeen
+	draining   bool
 }
 
 // New starts a server. Close stops it.

@@ -29,6 +29,8 @@ type session struct {
 	cancel     context.CancelFunc // ends Context
 	ready      chan struct{}      // closed with the welcome
 	visit      *visit
+
+	heartbeatPart int // of its connection
 }
 
 // tooManyRetry is the retry delay for a user with too many connections.
@@ -74,6 +76,8 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 		cancel: cancel,
 		ready:  make(chan struct{}),
 		visit:  s.newVisit(entry),
+
+		heartbeatPart: entry.heartbeatPart,
 	}
 	sess.Whereabouts.Begin(entry.region, h.hello.RequestsOnly)
 	sess.Context = withProgressFrames(ctx, h.hello, func(f wire.ServerFrame) { sess.Queue.Send(f) })
@@ -84,6 +88,11 @@ func (s *Server) openSession(c sendqueue.Client, entry entryPoint, h clientHello
 		s.startRequestsOnly(sess, welcome, h)
 	} else {
 		s.startEvents(sess, welcome, h)
+	}
+
+	if h.hello.HeartbeatMS > 0 {
+		sess.SetHeartbeatInterval(h.hello.HeartbeatMS)
+		s.heartbeats.add(sess)
 	}
 
 	s.sessions[sess] = struct{}{}
@@ -185,9 +194,11 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 			SendBurst:      sends.Burst,
 			FileBytes:      s.cfg.Files.MaxBytes(),
 		},
-		Better:  s.place(entry.nearest),
-		PushKey: s.cfg.Notifier.PushKey(),
-		Zones:   s.region.Zones.Names(),
+		Better:     s.place(entry.nearest),
+		PushKey:    s.cfg.Notifier.PushKey(),
+		Zones:      s.region.Zones.Names(),
+		Sync:       true,
+		Heartbeats: h.hello.HeartbeatMS > 0,
 	}
 
 	if h.identity.Role != auth.RoleParticipant {
@@ -212,6 +223,7 @@ func (s *Server) closeSession(sess *session) {
 
 	s.mu.Lock()
 	delete(s.sessions, sess)
+	s.heartbeats.remove(sess)
 	s.noteSeenLocked(sess)
 	if sess.Subscriber != nil {
 		sess.limit.RemoveSession()

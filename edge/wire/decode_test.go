@@ -289,3 +289,15 @@ func TestQuotedBooleansAreAccepted(t *testing.T) {
 		require.ErrorContains(t, err, "current: want true or false")
 	}
 }
+
+func TestSyncRefusesChangesAndTooManyDigests(t *testing.T) {
+	for fields, want := range map[string]string{
+		`"notify":{"id":3,"level":"none"}`:                      "notify: want only an id",
+		`"pins":{"id":3}`:                                       "pins: conv: missing",
+		`"known":[` + strings.Repeat(`"d",`, MaxKnown) + `"d"]`: "known: 17 digests: want at most 16",
+		`"known":["` + strings.Repeat("d", MaxDigest+1) + `"]`:  "known: 65 bytes",
+	} {
+		_, err := DecodeClient([]byte(`{"t":"sync","id":2,` + fields + `}`))
+		require.ErrorContains(t, err, want)
+	}
+}

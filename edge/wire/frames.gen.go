@@ -29,6 +29,7 @@ const (
 	TypeFound          = "found"
 	TypeGap            = "gap"
 	TypeGoaway         = "goaway"
+	TypeHeartbeat      = "heartbeat"
 	TypeHello          = "hello"
 	TypeHistory        = "history"
 	TypeICE            = "ice"
@@ -70,6 +71,8 @@ const (
 	TypeSend           = "send"
 	TypeSent           = "sent"
 	TypeSignal         = "signal"
+	TypeSync           = "sync"
+	TypeSynced         = "synced"
 	TypeThread         = "thread"
 	TypeThreadMark     = "thread_mark"
 	TypeThreads        = "threads"
@@ -77,6 +80,7 @@ const (
 	TypeTyping         = "typing"
 	TypeUnban          = "unban"
 	TypeUnblock        = "unblock"
+	TypeUnchanged      = "unchanged"
 	TypeUninvite       = "uninvite"
 	TypeUnpin          = "unpin"
 	TypeUnpush         = "unpush"
@@ -143,6 +147,7 @@ var clientTypes = map[string]func() ClientFrame{
 	TypeSearch:      func() ClientFrame { return new(Search) },
 	TypeHello:       func() ClientFrame { return new(Hello) },
 	TypePing:        func() ClientFrame { return new(Ping) },
+	TypeSync:        func() ClientFrame { return new(Sync) },
 	TypeThread:      func() ClientFrame { return new(UpdateThread) },
 	TypeThreads:     func() ClientFrame { return new(ListThreads) },
 }
@@ -182,6 +187,9 @@ var serverTypes = map[string]func() ServerFrame{
 	TypeGoaway:         func() ServerFrame { return new(Goaway) },
 	TypeOutage:         func() ServerFrame { return new(Outage) },
 	TypeProgress:       func() ServerFrame { return new(Progress) },
+	TypeHeartbeat:      func() ServerFrame { return new(Heartbeat) },
+	TypeSynced:         func() ServerFrame { return new(Synced) },
+	TypeUnchanged:      func() ServerFrame { return new(Unchanged) },
 	TypeThread:         func() ServerFrame { return new(Thread) },
 	TypeThreads:        func() ServerFrame { return new(Threads) },
 	TypeThreadMark:     func() ServerFrame { return new(ThreadMark) },
@@ -1068,6 +1076,8 @@ type Conversation struct {
 	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
 	// LatestMessage covers that case.
 	LastMessage *event.Event
+	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
+	HiddenUpto event.Cursor
 }
 
 // Type returns "conversation".
@@ -1138,6 +1148,9 @@ func (f *Conversation) appendTo(dst []byte) []byte {
 	if f.LastMessage != nil {
 		dst = AppendEvent(append(dst, `,"last_message":`...), f.LastMessage)
 	}
+	if len(f.HiddenUpto) > 0 {
+		dst = appendCursor(append(dst, `,"hidden_upto":`...), f.HiddenUpto)
+	}
 	return append(dst, '}')
 }
 
@@ -1166,6 +1179,7 @@ func (f *Conversation) decode(r reader) *Error {
 	f.Unread = optObject(&r, "unread", (*reader).unread)
 	f.Group = r.boolean("group")
 	f.LastMessage = object(&r, "last_message", r.opt("last_message"), (*reader).event)
+	f.HiddenUpto = r.optCursor("hidden_upto")
 	return r.err
 }
 
@@ -4166,6 +4180,8 @@ type Hello struct {
 	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
 	// those of one-to-one conversations. Earlier servers ignore this field.
 	NoRoomReceipts bool
+	// Asks for a `heartbeat` frame at least this often, in milliseconds.
+	HeartbeatMS int64
 }
 
 // Type returns "hello".
@@ -4205,6 +4221,9 @@ func (f *Hello) appendTo(dst []byte) []byte {
 	if f.NoRoomReceipts {
 		dst = appendBool(append(dst, `,"no_room_receipts":`...), f.NoRoomReceipts)
 	}
+	if f.HeartbeatMS != 0 {
+		dst = appendInt(append(dst, `,"heartbeat_ms":`...), f.HeartbeatMS)
+	}
 	return append(dst, '}')
 }
 
@@ -4219,6 +4238,7 @@ func (f *Hello) decode(r reader) *Error {
 	f.ListeningMS = r.integer("listening_ms", 0, MaxInt, 0)
 	f.Progress = r.boolean("progress")
 	f.NoRoomReceipts = r.boolean("no_room_receipts")
+	f.HeartbeatMS = r.integer("heartbeat_ms", MinHeartbeatMS, MaxHeartbeatMS, 0)
 	r.finishHello(f)
 	return r.err
 }
@@ -4232,6 +4252,8 @@ type Ping struct {
 	Away bool
 	// The waits of messages that were acknowledged late, and are not reported yet.
 	Waits []Wait
+	// Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.
+	HeartbeatMS int64
 }
 
 // Type returns "ping".
@@ -4252,6 +4274,9 @@ func (f *Ping) appendTo(dst []byte) []byte {
 	if len(f.Waits) > 0 {
 		dst = appendItems(append(dst, `,"waits":`...), f.Waits, appendWait)
 	}
+	if f.HeartbeatMS != 0 {
+		dst = appendInt(append(dst, `,"heartbeat_ms":`...), f.HeartbeatMS)
+	}
 	return append(dst, '}')
 }
 
@@ -4261,6 +4286,7 @@ func (f *Ping) decode(r reader) *Error {
 	f.Away = r.boolean("away")
 	f.Waits = objects(&r, "waits", (*reader).wait)
 	r.checkWaits(f.Waits)
+	f.HeartbeatMS = r.integer("heartbeat_ms", MinHeartbeatMS, MaxHeartbeatMS, 0)
 	return r.err
 }
 
@@ -4296,6 +4322,10 @@ type Welcome struct {
 	Now int64
 	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
 	NoBlocks bool
+	// The server supports the `sync` frame.
+	Sync bool
+	// The server will send the `heartbeat` frames that `hello` has asked for.
+	Heartbeats bool
 }
 
 // Type returns "welcome".
@@ -4340,6 +4370,12 @@ func (f *Welcome) appendTo(dst []byte) []byte {
 	if f.NoBlocks {
 		dst = appendBool(append(dst, `,"no_blocks":`...), f.NoBlocks)
 	}
+	if f.Sync {
+		dst = appendBool(append(dst, `,"sync":`...), f.Sync)
+	}
+	if f.Heartbeats {
+		dst = appendBool(append(dst, `,"heartbeats":`...), f.Heartbeats)
+	}
 	return append(dst, '}')
 }
 
@@ -4362,6 +4398,8 @@ func (f *Welcome) decode(r reader) *Error {
 	f.Incomplete = r.boolean("incomplete")
 	f.Now = r.number("now")
 	f.NoBlocks = r.boolean("no_blocks")
+	f.Sync = r.boolean("sync")
+	f.Heartbeats = r.boolean("heartbeats")
 	return r.err
 }
 
@@ -4499,6 +4537,30 @@ func (f *Progress) decode(r reader) *Error {
 	return r.err
 }
 
+// Heartbeat shows that the connection works, to a client that can't see WebSocket pings. Only clients that have set
+// Hello.HeartbeatMS receive it.
+type Heartbeat struct {
+	// The server's time, in Unix milliseconds.
+	Now int64
+}
+
+// Type returns "heartbeat".
+func (*Heartbeat) Type() string { return TypeHeartbeat }
+
+// Answers returns 0, because the frame has no re.
+func (*Heartbeat) Answers() uint64 { return 0 }
+
+func (f *Heartbeat) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"heartbeat"`...)
+	dst = appendInt(append(dst, `,"now":`...), f.Now)
+	return append(dst, '}')
+}
+
+func (f *Heartbeat) decode(r reader) *Error {
+	f.Now = r.number("now")
+	return r.err
+}
+
 // Wait is how long a message took from when the user sent it until Sent, retries and reconnects included. A client
 // reports it afterward, and only once.
 type Wait struct {
@@ -4582,6 +4644,156 @@ func (r *reader) place() (f Place) {
 type ConvCursor struct {
 	Conv   event.Conv
 	Cursor event.Cursor
+}
+
+// Sync makes the requests of a first screen together.
+//
+// Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if
+// `welcome` offers it.
+type Sync struct {
+	ID uint64
+	// Users who share no conversation with this user are skipped, and listed in `synced`.
+	Watch    *Watch
+	Threads  *ListThreads
+	Activity *ListActivity
+	// It only reads the settings, so it has no field but `id`.
+	Notify *Notify
+	Pins   *ListPins
+	Users  *GetProfiles
+	Blocks *ListBlocks
+	// The digests of earlier responses that the client still has.
+	Known []string
+}
+
+// Type returns "sync".
+func (*Sync) Type() string { return TypeSync }
+
+// RequestID returns the frame's id.
+func (f *Sync) RequestID() uint64 { return f.ID }
+
+func (f *Sync) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"sync"`...)
+	dst = appendInt(append(dst, `,"id":`...), f.ID)
+	if f.Watch != nil {
+		dst = appendNested(append(dst, `,"watch":`...), f.Watch)
+	}
+	if f.Threads != nil {
+		dst = appendNested(append(dst, `,"threads":`...), f.Threads)
+	}
+	if f.Activity != nil {
+		dst = appendNested(append(dst, `,"activity":`...), f.Activity)
+	}
+	if f.Notify != nil {
+		dst = appendNested(append(dst, `,"notify":`...), f.Notify)
+	}
+	if f.Pins != nil {
+		dst = appendNested(append(dst, `,"pins":`...), f.Pins)
+	}
+	if f.Users != nil {
+		dst = appendNested(append(dst, `,"users":`...), f.Users)
+	}
+	if f.Blocks != nil {
+		dst = appendNested(append(dst, `,"blocks":`...), f.Blocks)
+	}
+	if len(f.Known) > 0 {
+		dst = appendItems(append(dst, `,"known":`...), f.Known, appendString)
+	}
+	return append(dst, '}')
+}
+
+func (f *Sync) decode(r reader) *Error {
+	f.ID = r.positive("id")
+	f.Watch = object(&r, "watch", r.opt("watch"), nested[Watch])
+	f.Threads = object(&r, "threads", r.opt("threads"), nested[ListThreads])
+	f.Activity = object(&r, "activity", r.opt("activity"), nested[ListActivity])
+	f.Notify = object(&r, "notify", r.opt("notify"), nested[Notify])
+	r.checkChangesNothing("notify", f.Notify)
+	f.Pins = object(&r, "pins", r.opt("pins"), nested[ListPins])
+	f.Users = object(&r, "users", r.opt("users"), nested[GetProfiles])
+	f.Blocks = object(&r, "blocks", r.opt("blocks"), nested[ListBlocks])
+	f.Known = r.strings("known")
+	r.checkKnown("known", f.Known)
+	return r.err
+}
+
+// Synced is the response to `sync`, which follows those of its parts.
+type Synced struct {
+	Re uint64
+	// One for each response that is worth keeping, including the unchanged ones.
+	Digests []PartDigest
+	// The users of `watch` who aren't watched.
+	Skipped []string
+}
+
+// Type returns "synced".
+func (*Synced) Type() string { return TypeSynced }
+
+// Answers returns the frame's re.
+func (f *Synced) Answers() uint64 { return f.Re }
+
+func (f *Synced) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"synced"`...)
+	dst = appendInt(append(dst, `,"re":`...), f.Re)
+	if len(f.Digests) > 0 {
+		dst = appendItems(append(dst, `,"digests":`...), f.Digests, appendPartDigest)
+	}
+	if len(f.Skipped) > 0 {
+		dst = appendItems(append(dst, `,"skipped":`...), f.Skipped, appendString)
+	}
+	return append(dst, '}')
+}
+
+func (f *Synced) decode(r reader) *Error {
+	f.Re = r.positive("re")
+	f.Digests = objects(&r, "digests", (*reader).partDigest)
+	f.Skipped = r.strings("skipped")
+	return r.err
+}
+
+// Unchanged replaces the response to a part of `sync` if the client has it already.
+type Unchanged struct {
+	Re uint64
+	// One of those in `known`.
+	Digest string
+}
+
+// Type returns "unchanged".
+func (*Unchanged) Type() string { return TypeUnchanged }
+
+// Answers returns the frame's re.
+func (f *Unchanged) Answers() uint64 { return f.Re }
+
+func (f *Unchanged) appendTo(dst []byte) []byte {
+	dst = append(dst, `{"t":"unchanged"`...)
+	dst = appendInt(append(dst, `,"re":`...), f.Re)
+	dst = appendString(append(dst, `,"digest":`...), f.Digest)
+	return append(dst, '}')
+}
+
+func (f *Unchanged) decode(r reader) *Error {
+	f.Re = r.positive("re")
+	f.Digest = r.str("digest", anySize)
+	return r.err
+}
+
+// PartDigest is the digest of the response to a part of a Sync.
+type PartDigest struct {
+	Re uint64
+	// Identifies the content of a response, apart from its `re`. It is valid on any node.
+	Digest string
+}
+
+func appendPartDigest(dst []byte, f PartDigest) []byte {
+	start := len(dst)
+	dst = appendInt(append(dst, `,"re":`...), f.Re)
+	dst = appendString(append(dst, `,"digest":`...), f.Digest)
+	return endObject(dst, start)
+}
+
+func (r *reader) partDigest() (f PartDigest) {
+	f.Re = r.positive("re")
+	f.Digest = r.str("digest", anySize)
+	return f
 }
 
 // UpdateThread follows a thread, unfollows it, or reports how far the user has read it. Without Follow and Upto, it

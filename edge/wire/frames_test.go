@@ -153,6 +153,20 @@ func clientFrames() []ClientFrame {
 		&ListPins{ID: 10, Conv: convB, Limit: 50, SkipUnavailable: true},
 		&History{ID: 4, Conv: convB, Limit: 50, LocalOnly: true},
 		&History{ID: 4, Conv: convB, Limit: 50, Current: true, Reactions: sampleEvent().ID(), TotalsOnly: true},
+		&Hello{ID: 1, Token: "eyJ.x.y", HeartbeatMS: MinHeartbeatMS},
+		&Ping{ID: 12, Away: true, HeartbeatMS: 60_000},
+		&Sync{ID: 2},
+		&Sync{
+			ID:       2,
+			Watch:    &Watch{ID: 3, Users: []string{"bob"}},
+			Threads:  &ListThreads{ID: 4, Unread: true, Limit: 100},
+			Activity: &ListActivity{ID: 5, Unread: true, Limit: 100},
+			Notify:   &Notify{ID: 6},
+			Pins:     &ListPins{ID: 7, Conv: convB, Limit: 50},
+			Users:    &GetProfiles{ID: 8, Users: []string{"alice", "bob"}},
+			Blocks:   &ListBlocks{ID: 9},
+			Known:    []string{"Zm9vYmFyZm9vYmFy"},
+		},
 	}
 }
 
@@ -332,6 +346,11 @@ func serverFrames() []ServerFrame {
 		&Error{Re: 2, Code: CodeUnavailable, Message: "try again", RetryMS: 500, Reason: ReasonHistory},
 		&Thread{Re: 27, Conv: convA, Root: hidden.Ref, Replies: 1, Incomplete: true},
 		&Welcome{Re: 1, User: "alice", Session: "s", Region: "us-east", Home: "us-east", Node: "n", HeartbeatMS: 1, NoBlocks: true},
+		&Welcome{Re: 1, User: "alice", Session: "s", Region: "a", Home: "a", Node: "n", HeartbeatMS: 1, Sync: true, Heartbeats: true},
+		&Heartbeat{Now: 1_790_000_000_000},
+		&Unchanged{Re: 8, Digest: "Zm9vYmFyZm9vYmFy"},
+		&Synced{Re: 2, Digests: []PartDigest{{Re: 8, Digest: "Zm9vYmFyZm9vYmFy"}}, Skipped: []string{"bob"}},
+		&Conversation{Re: 3, ID: convA, Kind: event.ConvDM, MemberCount: 2, Head: curA, HiddenUpto: curA},
 	}
 }
 

@@ -23,6 +23,12 @@ const (
 	MaxDevice = 128
 )
 
+// The range of Hello.HeartbeatMS and Ping.HeartbeatMS.
+const (
+	MinHeartbeatMS = 15_000
+	MaxHeartbeatMS = 600_000
+)
+
 // convCursors reads an optional object with a cursor for each conversation.
 func (r *reader) convCursors(name string) []ConvCursor {
 	var cursors []ConvCursor

@@ -561,6 +561,8 @@ export type HelloRequest = {
   progress?: boolean;
   /** The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and those of one-to-one conversations. Earlier servers ignore this field. */
   no_room_receipts?: boolean;
+  /** Asks for a `heartbeat` frame at least this often, in milliseconds. */
+  heartbeat_ms?: number;
 };
 
 /** Checks the connection. */
@@ -572,6 +574,24 @@ export type PingRequest = {
   away?: boolean;
   /** The waits of messages that were acknowledged late, and are not reported yet. */
   waits?: Array<Wait>;
+  /** Changes the interval that `hello` has asked for. If omitted, the interval stays as it is. */
+  heartbeat_ms?: number;
+};
+
+/** Makes the requests of a first screen together. */
+export type SyncRequest = {
+  t: 'sync';
+  /** Users who share no conversation with this user are skipped, and listed in `synced`. */
+  watch?: WatchRequest & { id: number };
+  threads?: ThreadsRequest & { id: number };
+  activity?: ActivityRequest & { id: number };
+  /** It only reads the settings, so it has no field but `id`. */
+  notify?: NotifyRequest & { id: number };
+  pins?: PinsRequest & { id: number };
+  users?: UsersRequest & { id: number };
+  blocks?: BlocksRequest & { id: number };
+  /** The digests of earlier responses that the client still has. */
+  known?: Array<string>;
 };
 
 /** Describes a thread, after following, unfollowing or marking it. */
@@ -726,6 +746,8 @@ export type ConversationFrame = {
   group?: true;
   /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region. */
   last_message?: EventFrame;
+  /** The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. */
+  hidden_upto?: string;
 };
 
 /** The response to `list`. */
@@ -1082,6 +1104,10 @@ export type WelcomeFrame = {
   now?: number;
   /** The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown. */
   no_blocks?: true;
+  /** The server supports the `sync` frame. */
+  sync?: true;
+  /** The server will send the `heartbeat` frames that `hello` has asked for. */
+  heartbeats?: true;
 };
 
 /** The response to `ping`. */
@@ -1122,6 +1148,33 @@ export type OutageFrame = {
 /** A request is waiting for a busy node, or its data is crossing a narrow link between regions. Sent only to clients that set `progress` in `hello`, possibly before `welcome`. */
 export type ProgressFrame = {
   t: 'progress';
+};
+
+/** Shows that the connection works. Sent only to clients that set `heartbeat_ms` in `hello`. */
+export type HeartbeatFrame = {
+  t: 'heartbeat';
+  /** The server's time, in Unix milliseconds. */
+  now: number;
+};
+
+/** The response to `sync`, which follows those of its parts. */
+export type SyncedFrame = {
+  t: 'synced';
+  /** A request ID. Must be unique among pending requests. */
+  re: number;
+  /** One for each response that is worth keeping, including the unchanged ones. */
+  digests?: Array<PartDigest>;
+  /** The users of `watch` who aren't watched. */
+  skipped?: Array<string>;
+};
+
+/** Replaces the response to a part of `sync` if the client has it already. */
+export type UnchangedFrame = {
+  t: 'unchanged';
+  /** A request ID. Must be unique among pending requests. */
+  re: number;
+  /** One of those in `known`. */
+  digest: string;
 };
 
 /** The response to `thread`. */
@@ -1415,6 +1468,13 @@ export type Place = {
   url: string;
 };
 
+export type PartDigest = {
+  /** A request ID. Must be unique among pending requests. */
+  re: number;
+  /** Identifies the content of a response, apart from its `re`. It is valid on any node. */
+  digest: string;
+};
+
 export type Preview = {
   /** An event ID, as `origin/seq`. */
   id: string;
@@ -1500,6 +1560,7 @@ export interface Exchanges {
   search: { request: SearchRequest; response: FoundFrame };
   hello: { request: HelloRequest; response: WelcomeFrame | OKFrame };
   ping: { request: PingRequest; response: PongFrame };
+  sync: { request: SyncRequest; response: SyncedFrame };
   thread: { request: ThreadRequest; response: ThreadFrame };
   threads: { request: ThreadsRequest; response: ThreadsFrame };
 }
@@ -1526,5 +1587,6 @@ export interface Pushed {
   goaway: GoawayFrame;
   outage: OutageFrame;
   progress: ProgressFrame;
+  heartbeat: HeartbeatFrame;
   thread_mark: ThreadMarkFrame;
 }

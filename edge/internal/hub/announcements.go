@@ -112,6 +112,9 @@ func Describe(views []*state.View) []*wire.Conversation {
 		addGroup(out[i])
 		out[i].RetentionDays = int(v.RetentionDays)
 		out[i].ExpiredBefore = v.ExpiredBefore
+		if v.Hidden {
+			out[i].HiddenUpto = v.Head
+		}
 		if v.Unread != nil {
 			out[i].Unread = &wire.Unread{Messages: v.Unread.Messages, Mentions: v.Unread.Mentions, More: v.Unread.More}
 			out[i].Unread.InThreads = v.Unread.InThreads

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -61,22 +62,35 @@ func (h *Hub) NewWatchList(to *sendqueue.Recipient, q *sendqueue.Queue, p *prese
 	return &WatchList{Recipient: to, hub: h, queue: q, presence: p}
 }
 
-// Watch makes the client receive the status of users. Before the first status, it calls accept with the contacts among
-// the users. If accept returns an error, Watch stops and returns that error.
-func (w *WatchList) Watch(users []string, accept func(map[string]state.Contact) error) error {
+// PendingWatch is a watch whose users are hidden until a query says which of them the client may see.
+type PendingWatch struct {
+	list   *WatchList
+	users  []string
+	hidden []hiddenUser
+}
+
+// Begin starts to watch users. Unless it fails, PendingWatch.Finish must follow.
+func (w *WatchList) Begin(users []string) (*PendingWatch, error) {
 	w.hub.mu.Lock()
 	count := len(w.hidden)
 	w.hub.mu.Unlock()
 	count += w.presence.CountWatchedWith(users)
 	if count > maxWatched {
-		return &state.Refusal{
+		return nil, &state.Refusal{
 			Code:    wire.CodeTooLarge,
 			Message: fmt.Sprintf("users: would watch %d, want at most %d: unwatch some first", count, maxWatched),
 		}
 	}
 
-	hidden := w.hide(users)
-	contacts, err := w.hub.contacts(shard.WithReader(w.Context, w.Scope.Account(w.User)), w.User, w.Scope, users)
+	return &PendingWatch{list: w, users: users, hidden: w.hide(users)}, nil
+}
+
+// Finish makes the client receive the status of the users. Before the first status, it calls accept with the contacts
+// among them. If accept returns an error, Finish stops and returns that error. A shard.Gathering in ctx must have been
+// sent after Begin.
+func (p *PendingWatch) Finish(ctx context.Context, accept func(map[string]state.Contact) error) error {
+	w, users, hidden := p.list, p.users, p.hidden
+	contacts, err := w.hub.contacts(shard.WithReader(ctx, w.Scope.Account(w.User)), w.User, w.Scope, users)
 	isIncomplete := errors.Is(err, shard.ErrLost)
 	if isIncomplete {
 		for _, user := range users {
@@ -129,10 +143,12 @@ func (w *WatchList) Contacts(users []string) (map[string]state.Contact, error) {
 func (h *Hub) contacts(
 	ctx context.Context, user string, scope *policy.Scope, users []string,
 ) (map[string]state.Contact, error) {
-	if err := h.contactQueries.Acquire(ctx, scope.Account(user)); err != nil {
-		return nil, err
+	if !admission.HasSlot(ctx) { // a read has had its turn, and mustn't wait with its slot
+		if err := h.contactQueries.Acquire(ctx, scope.Account(user)); err != nil {
+			return nil, err
+		}
+		defer h.contactQueries.Release(scope.Account(user))
 	}
-	defer h.contactQueries.Release(scope.Account(user))
 
 	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
 	defer cancel()

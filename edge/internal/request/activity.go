@@ -25,20 +25,9 @@ func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.S
 		return nil, err
 	}
 
-	q := &logpb.ActivityQuery{
-		User:    s.User,
-		Kind:    f.Kind,
-		Unread:  f.Unread,
-		After:   after,
-		Limit:   uint32(f.Limit),
-		Blocked: blocked,
-	}
-	if s.Scope != nil {
-		for _, conv := range s.Scope.Convs {
-			q.Convs = append(q.Convs, conv[:])
-		}
-	}
-
+	q := s.activityQuery(f)
+	q.After = after
+	q.Blocked = blocked
 	page, err := s.Region.History.Activity(ctx, q)
 	if err != nil {
 		return nil, err
@@ -56,4 +45,15 @@ func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.S
 
 	next := base64.RawURLEncoding.EncodeToString(page.Next)
 	return &wire.Activity{Re: f.ID, Items: items, Next: next, Incomplete: page.IsIncomplete}, nil
+}
+
+// activityQuery returns the query for the first page of a user who blocks nobody.
+func (s *Session) activityQuery(f *wire.ListActivity) *logpb.ActivityQuery {
+	return &logpb.ActivityQuery{
+		User:   s.User,
+		Kind:   f.Kind,
+		Unread: f.Unread,
+		Limit:  uint32(f.Limit),
+		Convs:  s.permittedConvs(),
+	}
 }

@@ -55,9 +55,11 @@ func (d *Dispatcher) Handle(msg []byte) error {
 
 	switch r.order {
 	case inline:
-		d.run(s.Context, r, f, q, turn{})
+		s.run(s.Context, r, f, q, turn{})
 	case parallel:
 		d.startParallel(r, f, q)
+	case inParts:
+		return d.startSync(f.(*wire.Sync))
 	default:
 		d.startOrdered(r, f, q)
 	}
@@ -140,25 +142,30 @@ func (d *Dispatcher) startParallel(r *frameType, f wire.ClientFrame, q request) 
 		s.Queue.WaitForSpace()
 		switch {
 		case q.Priority == policy.Reads:
-			d.runRead(r, f, q)
+			s.runRead(r, f, q)
 		case s.Token.Err() == nil:
-			d.run(s.Context, r, f, q, turn{})
+			s.run(s.Context, r, f, q, turn{})
 		}
 	}()
 }
 
 // runRead is run for a read, which first waits in the node's queue.
-func (d *Dispatcher) runRead(r *frameType, f wire.ClientFrame, q request) {
-	s := d.session
-	account := s.Scope.Account(s.User)
-	ticket, err := s.Reads.Enter(s.Context, account, limits.Patience(progress.IsObserved(s.Context)))
+func (s *Session) runRead(r *frameType, f wire.ClientFrame, q request) {
+	ctx, ticket, err := s.awaitReadSlot()
 	defer ticket.Leave()
 
 	if busy, ok := errors.AsType[*admission.BusyError](err); ok {
-		s.Queue.Send(s.reject(f.RequestID(), q, overloaded(busy.RetryAfter)))
+		s.Queue.Send(s.failure(f.RequestID(), q, busy))
 	} else if err == nil && s.Token.Err() == nil {
-		d.run(shard.WithReader(admission.WithSlot(s.Context, ticket), account), r, f, q, turn{})
+		s.run(ctx, r, f, q, turn{})
 	}
+}
+
+// awaitReadSlot waits in the node's queue of reads, and returns the context for a read. The caller leaves the ticket.
+func (s *Session) awaitReadSlot() (context.Context, *admission.Ticket, error) {
+	account := s.Scope.Account(s.User)
+	ticket, err := s.Reads.Enter(s.Context, account, limits.Patience(progress.IsObserved(s.Context)))
+	return shard.WithReader(admission.WithSlot(s.Context, ticket), account), ticket, err
 }
 
 // startOrdered calls run on its own goroutine, once fewer than maxRequests ordered requests are in progress.
@@ -170,36 +177,44 @@ func (d *Dispatcher) startOrdered(r *frameType, f wire.ClientFrame, q request) {
 	}
 
 	go func() {
-		d.run(s.Context, r, f, q, t)
+		s.run(s.Context, r, f, q, t)
 		s.order.end(t)
 	}()
 }
 
-// run handles a frame in its turn and within its deadline, and queues the response.
-func (d *Dispatcher) run(ctx context.Context, r *frameType, f wire.ClientFrame, q request, t turn) {
-	s := d.session
+// run handles a frame, and queues the response.
+func (s *Session) run(ctx context.Context, r *frameType, f wire.ClientFrame, q request, t turn) {
+	if response := s.answer(ctx, r, f, q, t); response != nil {
+		s.Queue.SendResponse(response)
+	}
+}
+
+// answer handles a frame in its turn and within its deadline. It returns the response, or nil as a handler does.
+func (s *Session) answer(ctx context.Context, r *frameType, f wire.ClientFrame, q request, t turn) wire.ServerFrame {
 	if q.Deadline != policy.NoDeadline {
 		var cancel context.CancelFunc
 		ctx, cancel = progress.WithTimeout(ctx, q.Deadline)
 		defer cancel()
 	}
 
-	var response wire.ServerFrame
-	err := t.wait(ctx)
-	if err == nil {
-		if refused := refusePinned(ctx, s, f.RequestID(), q); refused != nil {
-			response = refused
-		} else {
-			response, err = r.respond(ctx, s, f, q.conv)
-		}
+	if err := t.wait(ctx); err != nil {
+		return s.failure(f.RequestID(), q, err)
 	}
-	if busy, ok := errors.AsType[*admission.BusyError](err); ok { // at a voter
-		response = s.reject(f.RequestID(), q, overloaded(busy.RetryAfter))
-	} else if err != nil {
-		response = s.errorFrame(f.RequestID(), q.conv, err)
+	if refused := refusePinned(ctx, s, f.RequestID(), q); refused != nil {
+		return refused
 	}
 
-	if response != nil {
-		s.Queue.SendResponse(response)
+	response, err := r.respond(ctx, s, f, q.conv)
+	if err != nil {
+		return s.failure(f.RequestID(), q, err)
 	}
+	return response
+}
+
+// failure returns the response to a request that has failed, or for which this node or a voter has no time.
+func (s *Session) failure(id uint64, q request, err error) *wire.Error {
+	if busy, ok := errors.AsType[*admission.BusyError](err); ok {
+		return s.reject(id, q, overloaded(busy.RetryAfter))
+	}
+	return s.errorFrame(id, q.conv, err)
 }

@@ -10,7 +10,7 @@
 //
 // The files that are not features: dispatch.go is the path of a frame from the client to its handler, admit.go enforces
 // policies, ordering.go the order, membership.go who gets the response to a read, and zones.go the zones of pinned
-// rooms. names.go resolves names to users.
+// rooms. names.go resolves names to users, and sync.go handles several requests together.
 //
 // # Guarantees
 //

@@ -7,16 +7,22 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/feature"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // versionTimeout bounds how long checking the available features may delay a sign-in.
 const versionTimeout = 500 * time.Millisecond
 
-// checkFeature is peers.Peers.Check for frequent requests. It sends no query once any user's shard has reported a
+// checkFeature is peers.Peers.Check for frequent requests. It sends no query once any shard has reported a
 // version with the feature.
 func (n *Node) checkFeature(ctx context.Context, user string, f feature.Feature) error {
+	return n.checkFeatureIn(ctx, n.Region.UserShard(user), f)
+}
+
+// checkFeatureIn is checkFeature for a caller that chooses the shard to ask.
+func (n *Node) checkFeatureIn(ctx context.Context, sh shard.Shard, f feature.Feature) error {
 	if !f.IsIn(n.finalized.Load()) {
-		bootstrap, err := n.Region.UserShard(user).Bootstrap(ctx)
+		bootstrap, err := sh.Bootstrap(ctx)
 		if err != nil {
 			return err
 		}

@@ -38,6 +38,7 @@ var frameTypes = newTable(
 	roomDirectoryFrames,
 	roomSettingFrames,
 	searchFrames,
+	syncFrames,
 	threadFrames,
 	typingFrames,
 )
@@ -80,6 +81,8 @@ const (
 	// afterChanges waits for the earlier frames with serial or afterChanges. Later serial frames don't wait for this
 	// frame.
 	afterChanges
+	// inParts is afterChanges for a frame that consists of other requests, and has no handler of its own: see sync.go.
+	inParts
 )
 
 // limitedAction is what happens to a frame that exceeds a rate limit, or that an overloaded node refuses.

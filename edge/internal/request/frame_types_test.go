@@ -40,7 +40,7 @@ func TestEveryFrameIsDeclared(t *testing.T) {
 func TestEveryFrameHasARoute(t *testing.T) {
 	t.Parallel()
 	exceptions := []string{
-		wire.TypeHello, wire.TypePing, wire.TypeUnwatch, // they only make sense on a connection
+		wire.TypeHello, wire.TypePing, wire.TypeUnwatch, wire.TypeSync, // they only make sense on a connection
 		wire.TypeFile, // package api has its route
 	}
 	for name, r := range frameTypes {
@@ -59,7 +59,7 @@ func TestBotAccessOfFrames(t *testing.T) {
 		}
 		return names
 	}
-	always := []string{wire.TypeHello, wire.TypePing, wire.TypeProfile}
+	always := []string{wire.TypeHello, wire.TypePing, wire.TypeProfile, wire.TypeSync}
 	writes := []string{wire.TypeSend, wire.TypeTyping}
 	reads := []string{
 		wire.TypeHistory, wire.TypeSearch, wire.TypePins, wire.TypeInfo, wire.TypeFile, wire.TypeMembers, wire.TypeMark,
@@ -90,6 +90,7 @@ func TestFramesOfParticipants(t *testing.T) {
 		wire.TypeList, wire.TypeInfo, wire.TypeHistory, wire.TypeMembers, wire.TypePins, wire.TypeFile, wire.TypeSearch,
 		wire.TypeThread, wire.TypeThreads, wire.TypeActivity, wire.TypeWatch, wire.TypeUnwatch, wire.TypeUsers,
 		wire.TypeBlock, wire.TypeUnblock, wire.TypeBlocks, wire.TypeNotify, wire.TypePush, wire.TypeUnpush,
+		wire.TypeSync,
 	}, permitted)
 }
 

@@ -18,6 +18,9 @@ var keepAliveFrames = []declaration{
 // ping tells the client that its connection works. The frame also has the user's status, the client's distances to
 // regions, and the waits of its messages.
 func ping(_ context.Context, s *Session, f *wire.Ping) (wire.ServerFrame, error) {
+	if f.HeartbeatMS > 0 {
+		s.SetHeartbeatInterval(f.HeartbeatMS)
+	}
 	s.Status.SetAway(f.Away)
 	s.Distances.Report(f.RTT)
 	for _, w := range f.Waits {
@@ -25,6 +28,14 @@ func ping(_ context.Context, s *Session, f *wire.Ping) (wire.ServerFrame, error)
 	}
 	return &wire.Pong{Re: f.ID, Now: time.Now().UnixMilli()}, nil
 }
+
+// HeartbeatInterval returns the longest time that the client wants between two heartbeat frames.
+func (s *Session) HeartbeatInterval() time.Duration {
+	return time.Duration(s.heartbeatMS.Load()) * time.Millisecond
+}
+
+// SetHeartbeatInterval sets HeartbeatInterval, in milliseconds.
+func (s *Session) SetHeartbeatInterval(ms int64) { s.heartbeatMS.Store(ms) }
 
 // renewToken replaces the session's token with a new one of the same user and role.
 func renewToken(ctx context.Context, s *Session, f *wire.Hello) (wire.ServerFrame, error) {

@@ -18,7 +18,12 @@ var presenceFrames = []declaration{
 // watch makes the client receive the status of users who share a conversation with the session's user. Some appear
 // offline: see hub.WatchList.
 func watch(ctx context.Context, s *Session, f *wire.Watch) (wire.ServerFrame, error) {
-	return nil, s.Watches.Watch(f.Users, func(contacts map[string]state.Contact) error {
+	pending, err := s.Watches.Begin(f.Users)
+	if err != nil {
+		return nil, err
+	}
+
+	return nil, pending.Finish(ctx, func(contacts map[string]state.Contact) error {
 		for _, user := range f.Users {
 			if _, isContact := contacts[user]; isContact {
 				continue

@@ -3,6 +3,7 @@ package request
 import (
 	"context"
 	"encoding/hex"
+	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -145,10 +146,11 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 
 	response := &wire.Profiles{Re: f.ID, Users: make([]wire.Profile, len(f.Users))}
 	if slices.Contains(f.Users, s.User) {
-		response.CanSetStatus, err = s.Region.Peers.Has(ctx, s.Region.UserShard(s.User), feature.ProfileStatus)
-		if err != nil {
+		err := s.checkFeature(ctx, s.User, feature.ProfileStatus)
+		if err != nil && !errors.Is(err, feature.ErrNotFinalized) {
 			return nil, err
 		}
+		response.CanSetStatus = err == nil
 	}
 
 	byUser := make(map[string]*logpb.Profile, len(found))

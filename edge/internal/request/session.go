@@ -93,6 +93,8 @@ type Session struct {
 	hooked  hookedSends
 	listing listCursor
 	typing  typingTimes // owned by the goroutine that reads from the client
+
+	heartbeatMS atomic.Int64 // see HeartbeatInterval
 }
 
 // isParticipant reports whether the user is an app's customer, who must learn nothing about users and conversations
@@ -101,6 +103,16 @@ func (s *Session) isParticipant() bool { return s.Role == auth.RoleParticipant }
 
 // isService reports whether the sender is an app's backend. Its usernames are IDs, whose case must not be guessed.
 func (s *Session) isService() bool { return s.Role == auth.RoleService }
+
+// permittedConvs returns the conversations to which a bot's token is limited, or nil.
+func (s *Session) permittedConvs() (convs [][]byte) {
+	if s.Scope != nil {
+		for _, conv := range s.Scope.Convs {
+			convs = append(convs, conv[:])
+		}
+	}
+	return convs
+}
 
 // checkKnownMember refuses a conversation if the hub does not know the user as a member. It needs no query, but the hub
 // may learn of a removal late, and knows nothing about sessions without a Subscriber. It only saves work: the check

@@ -116,17 +116,10 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		return nil, refusal(state.BadRequest, "after: want the value of next from the previous page")
 	}
 
-	q := &logpb.ThreadsQuery{User: s.User, OnlyUnread: f.Unread, After: f.After, IncludeOlder: true}
-	q.Limit = uint32(f.Limit + 1)
-	if s.Scope != nil {
-		for _, conv := range s.Scope.Convs {
-			q.OnlyConvs = append(q.OnlyConvs, conv[:])
-		}
-	}
-
+	q := s.threadsQuery(f)
 	r := &listReader{Session: s, isPartial: true}
 	views, err := readShards(ctx, r, func(ctx context.Context, sh shard.Shard) ([]*logpb.ThreadView, error) {
-		if err := s.Region.Peers.Check(ctx, sh, feature.FollowedThreads); err != nil {
+		if err := s.checkFeatureIn(ctx, sh, feature.FollowedThreads); err != nil {
 			return nil, err // an empty list wouldn't tell clients that threads are unsupported
 		}
 		return sh.Threads(ctx, q)
@@ -156,6 +149,18 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 		}
 	}
 	return response, nil
+}
+
+// threadsQuery returns the query for a page of threads, with one more, which shows whether the list goes on.
+func (s *Session) threadsQuery(f *wire.ListThreads) *logpb.ThreadsQuery {
+	return &logpb.ThreadsQuery{
+		User:         s.User,
+		OnlyUnread:   f.Unread,
+		After:        f.After,
+		IncludeOlder: true,
+		Limit:        uint32(f.Limit + 1),
+		OnlyConvs:    s.permittedConvs(),
+	}
 }
 
 func describeThread(v *logpb.ThreadView) *wire.Thread {

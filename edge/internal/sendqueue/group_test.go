@@ -63,7 +63,7 @@ func TestBudgetCountsAllThatAQueueKeeps(t *testing.T) {
 		const size = 100 << 10
 		g, c := newTestGroup(256), &recorder{isStalled: make(chan struct{})}
 		q, large := newTestQueue(t, g, "ann", c), &event.Event{Text: strings.Repeat("x", size)}
-		q.Push(newResponse(&wire.Found{Results: []wire.FoundMessage{{Event: large}}}))
+		q.Push(NewResponse(&wire.Found{Results: []wire.FoundMessage{{Event: large}}}))
 		synctest.Wait()
 		answer := g.Charged()
 		require.Greater(t, answer, int64(size))

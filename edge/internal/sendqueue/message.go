@@ -31,7 +31,7 @@ type Message struct {
 	isReplayed   bool
 	checkpoint   *checkpoint // follows the message, unless it is nil
 	closeAfter   *closing    // set instead of a content: the message closes the connection
-	responseSize int         // see newResponse; 0 for other messages
+	responseSize int         // see NewResponse; 0 for other messages
 
 	onceText sync.Once
 	text     []byte
@@ -58,9 +58,9 @@ type compressedForm struct {
 // Encoded returns the message for a frame that is JSON already.
 func Encoded(text []byte) *Message { return &Message{text: text} }
 
-// newResponse returns the message for the response to a request. A response can be large, so it is encoded at once to
+// NewResponse returns the message for the response to a request. A response can be large, so it is encoded at once to
 // measure its size.
-func newResponse(f wire.ServerFrame) *Message {
+func NewResponse(f wire.ServerFrame) *Message {
 	m := &Message{Frame: f}
 	if _, isPage := f.(*wire.Page); !isPage { // its events tell its size
 		m.responseSize = 2 * len(m.Text()) // the frame takes about as much as its text
@@ -71,7 +71,7 @@ func newResponse(f wire.ServerFrame) *Message {
 // NewWelcome returns the message for a welcome, which counts toward the budget with its actual size. It encodes the
 // frame, so the caller should hold no lock. It then removes the frame's conversations, to free their memory.
 func NewWelcome(f *wire.Welcome) *Message {
-	m := newResponse(f)
+	m := NewResponse(f)
 	f.Conversations = nil
 	return m
 }

@@ -115,7 +115,7 @@ func (q *Queue) OnSpace(startReplay func()) { q.startReplay = startReplay }
 func (q *Queue) Send(f wire.ServerFrame) { q.Push(&Message{Frame: f}) }
 
 // SendResponse is Send for a frame that may be large. It counts toward the budget with its actual size.
-func (q *Queue) SendResponse(f wire.ServerFrame) { q.Push(newResponse(f)) }
+func (q *Queue) SendResponse(f wire.ServerFrame) { q.Push(NewResponse(f)) }
 
 // Close closes the connection after the queued messages, or after CloseTimeout if the client does not read.
 func (q *Queue) Close(code int, reason string) {

@@ -153,6 +153,11 @@ server:
           is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`.
           If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
         doc: LatestMessage covers that case.
+      - name: hidden_upto
+        number: 4800
+        type: cursor
+        description: >-
+          The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
 
   - name: conversations
     number: 2

@@ -56,6 +56,10 @@ client:
         description: >-
           The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
           those of one-to-one conversations. Earlier servers ignore this field.
+      - name: heartbeat_ms
+        number: 4800
+        type: heartbeatInterval
+        description: Asks for a `heartbeat` frame at least this often, in milliseconds.
 
   - name: ping
     number: 14
@@ -81,6 +85,10 @@ client:
         max: MaxWaits
         then: r.checkWaits(f.Waits)
         description: The waits of messages that were acknowledged late, and are not reported yet.
+      - name: heartbeat_ms
+        number: 4800
+        type: heartbeatInterval
+        description: Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.
 
 server:
   - name: welcome
@@ -146,6 +154,11 @@ server:
         number: 4200
         type: boolean
         description: The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
+      - { name: sync, number: 4800, type: boolean, description: The server supports the `sync` frame. }
+      - name: heartbeats
+        number: 4801
+        type: boolean
+        description: The server will send the `heartbeat` frames that `hello` has asked for.
 
   - name: pong
     number: 12
@@ -206,6 +219,19 @@ server:
       regions, so that the client can restart its timeouts. Only clients that have set Hello.Progress receive it,
       possibly before the Welcome.
     pushed: true
+
+  - name: heartbeat
+    number: 4802
+    summary: Shows that the connection works. Sent only to clients that set `heartbeat_ms` in `hello`.
+    doc: >-
+      Heartbeat shows that the connection works, to a client that can't see WebSocket pings. Only clients that have set
+      Hello.HeartbeatMS receive it.
+    pushed: true
+    fields:
+      - { name: now, number: 1, type: ms, required: true, description: "The server's time, in Unix milliseconds." }
+
+types:
+  - { name: heartbeatInterval, type: integer, min: MinHeartbeatMS, max: MaxHeartbeatMS, go: int64 }
 
 objects:
   - name: wait

@@ -90,6 +90,7 @@ type FromClient struct {
 	//	*FromClient_Records
 	//	*FromClient_RenewBot
 	//	*FromClient_Blocks
+	//	*FromClient_Sync
 	Frame         isFromClient_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -645,6 +646,15 @@ func (x *FromClient) GetBlocks() *ListBlocks {
 	return nil
 }
 
+func (x *FromClient) GetSync() *Sync {
+	if x != nil {
+		if x, ok := x.Frame.(*FromClient_Sync); ok {
+			return x.Sync
+		}
+	}
+	return nil
+}
+
 type isFromClient_Frame interface {
 	isFromClient_Frame()
 }
@@ -877,6 +887,10 @@ type FromClient_Blocks struct {
 	Blocks *ListBlocks `protobuf:"bytes,3900,opt,name=blocks,proto3,oneof"`
 }
 
+type FromClient_Sync struct {
+	Sync *Sync `protobuf:"bytes,4800,opt,name=sync,proto3,oneof"`
+}
+
 func (*FromClient_Hello) isFromClient_Frame() {}
 
 func (*FromClient_Send) isFromClient_Frame() {}
@@ -991,6 +1005,8 @@ func (*FromClient_RenewBot) isFromClient_Frame() {}
 
 func (*FromClient_Blocks) isFromClient_Frame() {}
 
+func (*FromClient_Sync) isFromClient_Frame() {}
+
 type FromServer struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Frame:
@@ -1031,6 +1047,9 @@ type FromServer struct {
 	//	*FromServer_RecordsChanged
 	//	*FromServer_Progress
 	//	*FromServer_Blocks
+	//	*FromServer_Synced
+	//	*FromServer_Unchanged
+	//	*FromServer_Heartbeat
 	Frame         isFromServer_Frame `protobuf_oneof:"frame"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1397,6 +1416,33 @@ func (x *FromServer) GetBlocks() *Blocks {
 	return nil
 }
 
+func (x *FromServer) GetSynced() *Synced {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Synced); ok {
+			return x.Synced
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetUnchanged() *Unchanged {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Unchanged); ok {
+			return x.Unchanged
+		}
+	}
+	return nil
+}
+
+func (x *FromServer) GetHeartbeat() *Heartbeat {
+	if x != nil {
+		if x, ok := x.Frame.(*FromServer_Heartbeat); ok {
+			return x.Heartbeat
+		}
+	}
+	return nil
+}
+
 type isFromServer_Frame interface {
 	isFromServer_Frame()
 }
@@ -1545,6 +1591,18 @@ type FromServer_Blocks struct {
 	Blocks *Blocks `protobuf:"bytes,3900,opt,name=blocks,proto3,oneof"`
 }
 
+type FromServer_Synced struct {
+	Synced *Synced `protobuf:"bytes,4800,opt,name=synced,proto3,oneof"`
+}
+
+type FromServer_Unchanged struct {
+	Unchanged *Unchanged `protobuf:"bytes,4801,opt,name=unchanged,proto3,oneof"`
+}
+
+type FromServer_Heartbeat struct {
+	Heartbeat *Heartbeat `protobuf:"bytes,4802,opt,name=heartbeat,proto3,oneof"`
+}
+
 func (*FromServer_Welcome) isFromServer_Frame() {}
 
 func (*FromServer_Conversations) isFromServer_Frame() {}
@@ -1616,6 +1674,12 @@ func (*FromServer_RecordsChanged) isFromServer_Frame() {}
 func (*FromServer_Progress) isFromServer_Frame() {}
 
 func (*FromServer_Blocks) isFromServer_Frame() {}
+
+func (*FromServer_Synced) isFromServer_Frame() {}
+
+func (*FromServer_Unchanged) isFromServer_Frame() {}
+
+func (*FromServer_Heartbeat) isFromServer_Frame() {}
 
 // Lists mentions, thread replies and reactions.
 type ListActivity struct {
@@ -4761,8 +4825,10 @@ type Hello struct {
 	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
 	// those of one-to-one conversations. Earlier servers ignore this field.
 	NoRoomReceipts *bool `protobuf:"varint,6,opt,name=no_room_receipts,json=noRoomReceipts,proto3,oneof" json:"no_room_receipts,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// Asks for a `heartbeat` frame at least this often, in milliseconds.
+	HeartbeatMs   *uint64 `protobuf:"varint,4800,opt,name=heartbeat_ms,json=heartbeatMs,proto3,oneof" json:"heartbeat_ms,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Hello) Reset() {
@@ -4872,6 +4938,13 @@ func (x *Hello) GetNoRoomReceipts() bool {
 	return false
 }
 
+func (x *Hello) GetHeartbeatMs() uint64 {
+	if x != nil && x.HeartbeatMs != nil {
+		return *x.HeartbeatMs
+	}
+	return 0
+}
+
 // Checks the connection.
 type Ping struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -4881,7 +4954,9 @@ type Ping struct {
 	// The user is not active on this client.
 	Away *bool `protobuf:"varint,3,opt,name=away,proto3,oneof" json:"away,omitempty"`
 	// The waits of messages that were acknowledged late, and are not reported yet.
-	Waits         []*Wait `protobuf:"bytes,4,rep,name=waits,proto3" json:"waits,omitempty"`
+	Waits []*Wait `protobuf:"bytes,4,rep,name=waits,proto3" json:"waits,omitempty"`
+	// Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.
+	HeartbeatMs   *uint64 `protobuf:"varint,4800,opt,name=heartbeat_ms,json=heartbeatMs,proto3,oneof" json:"heartbeat_ms,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4944,6 +5019,126 @@ func (x *Ping) GetWaits() []*Wait {
 	return nil
 }
 
+func (x *Ping) GetHeartbeatMs() uint64 {
+	if x != nil && x.HeartbeatMs != nil {
+		return *x.HeartbeatMs
+	}
+	return 0
+}
+
+// Makes the requests of a first screen together. Each part is a request with its own `id`, limits and response, as
+// if it had been sent alone. Send `sync` only if `welcome` offers it.
+type Sync struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	// Users who share no conversation with this user are skipped, and listed in `synced`.
+	Watch    *Watch        `protobuf:"bytes,2,opt,name=watch,proto3,oneof" json:"watch,omitempty"`
+	Threads  *ListThreads  `protobuf:"bytes,3,opt,name=threads,proto3,oneof" json:"threads,omitempty"`
+	Activity *ListActivity `protobuf:"bytes,4,opt,name=activity,proto3,oneof" json:"activity,omitempty"`
+	// It only reads the settings, so it has no field but `id`.
+	Notify *Notify     `protobuf:"bytes,5,opt,name=notify,proto3,oneof" json:"notify,omitempty"`
+	Pins   *Pins       `protobuf:"bytes,6,opt,name=pins,proto3,oneof" json:"pins,omitempty"`
+	Users  *Watch      `protobuf:"bytes,7,opt,name=users,proto3,oneof" json:"users,omitempty"`
+	Blocks *ListBlocks `protobuf:"bytes,8,opt,name=blocks,proto3,oneof" json:"blocks,omitempty"`
+	// The digests of earlier responses that the client still has.
+	Known         []string `protobuf:"bytes,9,rep,name=known,proto3" json:"known,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Sync) Reset() {
+	*x = Sync{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Sync) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Sync) ProtoMessage() {}
+
+func (x *Sync) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Sync.ProtoReflect.Descriptor instead.
+func (*Sync) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *Sync) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Sync) GetWatch() *Watch {
+	if x != nil {
+		return x.Watch
+	}
+	return nil
+}
+
+func (x *Sync) GetThreads() *ListThreads {
+	if x != nil {
+		return x.Threads
+	}
+	return nil
+}
+
+func (x *Sync) GetActivity() *ListActivity {
+	if x != nil {
+		return x.Activity
+	}
+	return nil
+}
+
+func (x *Sync) GetNotify() *Notify {
+	if x != nil {
+		return x.Notify
+	}
+	return nil
+}
+
+func (x *Sync) GetPins() *Pins {
+	if x != nil {
+		return x.Pins
+	}
+	return nil
+}
+
+func (x *Sync) GetUsers() *Watch {
+	if x != nil {
+		return x.Users
+	}
+	return nil
+}
+
+func (x *Sync) GetBlocks() *ListBlocks {
+	if x != nil {
+		return x.Blocks
+	}
+	return nil
+}
+
+func (x *Sync) GetKnown() []string {
+	if x != nil {
+		return x.Known
+	}
+	return nil
+}
+
 // Describes a thread, after following, unfollowing or marking it. The user's state is private. It is kept for their
 // 500 most recently active threads in a conversation, and may be dropped once the root and all replies are deleted
 // or have expired.
@@ -4963,7 +5158,7 @@ type UpdateThread struct {
 
 func (x *UpdateThread) Reset() {
 	*x = UpdateThread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4975,7 +5170,7 @@ func (x *UpdateThread) String() string {
 func (*UpdateThread) ProtoMessage() {}
 
 func (x *UpdateThread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[47]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4988,7 +5183,7 @@ func (x *UpdateThread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateThread.ProtoReflect.Descriptor instead.
 func (*UpdateThread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{47}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
 }
 
 func (x *UpdateThread) GetId() uint64 {
@@ -5042,7 +5237,7 @@ type ListThreads struct {
 
 func (x *ListThreads) Reset() {
 	*x = ListThreads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5054,7 +5249,7 @@ func (x *ListThreads) String() string {
 func (*ListThreads) ProtoMessage() {}
 
 func (x *ListThreads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[48]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5067,7 +5262,7 @@ func (x *ListThreads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListThreads.ProtoReflect.Descriptor instead.
 func (*ListThreads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{48}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
 }
 
 func (x *ListThreads) GetId() uint64 {
@@ -5117,7 +5312,7 @@ type Activity struct {
 
 func (x *Activity) Reset() {
 	*x = Activity{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5129,7 +5324,7 @@ func (x *Activity) String() string {
 func (*Activity) ProtoMessage() {}
 
 func (x *Activity) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[49]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5142,7 +5337,7 @@ func (x *Activity) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Activity.ProtoReflect.Descriptor instead.
 func (*Activity) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{49}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
 }
 
 func (x *Activity) GetRe() uint64 {
@@ -5187,7 +5382,7 @@ type Blocks struct {
 
 func (x *Blocks) Reset() {
 	*x = Blocks{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5199,7 +5394,7 @@ func (x *Blocks) String() string {
 func (*Blocks) ProtoMessage() {}
 
 func (x *Blocks) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[50]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5212,7 +5407,7 @@ func (x *Blocks) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Blocks.ProtoReflect.Descriptor instead.
 func (*Blocks) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{50}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
 }
 
 func (x *Blocks) GetRe() uint64 {
@@ -5262,7 +5457,7 @@ type Bot struct {
 
 func (x *Bot) Reset() {
 	*x = Bot{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5274,7 +5469,7 @@ func (x *Bot) String() string {
 func (*Bot) ProtoMessage() {}
 
 func (x *Bot) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[51]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5287,7 +5482,7 @@ func (x *Bot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bot.ProtoReflect.Descriptor instead.
 func (*Bot) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{51}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *Bot) GetRe() uint64 {
@@ -5366,7 +5561,7 @@ type Bots struct {
 
 func (x *Bots) Reset() {
 	*x = Bots{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5378,7 +5573,7 @@ func (x *Bots) String() string {
 func (*Bots) ProtoMessage() {}
 
 func (x *Bots) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[52]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5391,7 +5586,7 @@ func (x *Bots) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bots.ProtoReflect.Descriptor instead.
 func (*Bots) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{52}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *Bots) GetRe() uint64 {
@@ -5431,7 +5626,7 @@ type SignalNotice struct {
 
 func (x *SignalNotice) Reset() {
 	*x = SignalNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5443,7 +5638,7 @@ func (x *SignalNotice) String() string {
 func (*SignalNotice) ProtoMessage() {}
 
 func (x *SignalNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[53]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5456,7 +5651,7 @@ func (x *SignalNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SignalNotice.ProtoReflect.Descriptor instead.
 func (*SignalNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{53}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *SignalNotice) GetConv() string {
@@ -5510,7 +5705,7 @@ type ICE struct {
 
 func (x *ICE) Reset() {
 	*x = ICE{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5522,7 +5717,7 @@ func (x *ICE) String() string {
 func (*ICE) ProtoMessage() {}
 
 func (x *ICE) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[54]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5535,7 +5730,7 @@ func (x *ICE) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICE.ProtoReflect.Descriptor instead.
 func (*ICE) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{54}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ICE) GetRe() uint64 {
@@ -5617,14 +5812,16 @@ type Conversation struct {
 	// The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is
 	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only
 	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
-	LastMessage   *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
+	LastMessage *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
+	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
+	HiddenUpto    *string `protobuf:"bytes,4800,opt,name=hidden_upto,json=hiddenUpto,proto3,oneof" json:"hidden_upto,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5636,7 +5833,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[55]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5649,7 +5846,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{55}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *Conversation) GetRe() uint64 {
@@ -5820,6 +6017,13 @@ func (x *Conversation) GetLastMessage() *Event {
 	return nil
 }
 
+func (x *Conversation) GetHiddenUpto() string {
+	if x != nil && x.HiddenUpto != nil {
+		return *x.HiddenUpto
+	}
+	return ""
+}
+
 // The response to `list`.
 type Conversations struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -5834,7 +6038,7 @@ type Conversations struct {
 
 func (x *Conversations) Reset() {
 	*x = Conversations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5846,7 +6050,7 @@ func (x *Conversations) String() string {
 func (*Conversations) ProtoMessage() {}
 
 func (x *Conversations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[56]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5859,7 +6063,7 @@ func (x *Conversations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversations.ProtoReflect.Descriptor instead.
 func (*Conversations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{56}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *Conversations) GetRe() uint64 {
@@ -5902,7 +6106,7 @@ type Records struct {
 
 func (x *Records) Reset() {
 	*x = Records{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5914,7 +6118,7 @@ func (x *Records) String() string {
 func (*Records) ProtoMessage() {}
 
 func (x *Records) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[57]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5927,7 +6131,7 @@ func (x *Records) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Records.ProtoReflect.Descriptor instead.
 func (*Records) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{57}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *Records) GetRe() uint64 {
@@ -5955,7 +6159,7 @@ type RecordsChanged struct {
 
 func (x *RecordsChanged) Reset() {
 	*x = RecordsChanged{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5967,7 +6171,7 @@ func (x *RecordsChanged) String() string {
 func (*RecordsChanged) ProtoMessage() {}
 
 func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[58]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5980,7 +6184,7 @@ func (x *RecordsChanged) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordsChanged.ProtoReflect.Descriptor instead.
 func (*RecordsChanged) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{58}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *RecordsChanged) GetUser() string {
@@ -6018,7 +6222,7 @@ type Error struct {
 
 func (x *Error) Reset() {
 	*x = Error{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6030,7 +6234,7 @@ func (x *Error) String() string {
 func (*Error) ProtoMessage() {}
 
 func (x *Error) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[59]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6043,7 +6247,7 @@ func (x *Error) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Error.ProtoReflect.Descriptor instead.
 func (*Error) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{59}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *Error) GetRe() uint64 {
@@ -6125,7 +6329,7 @@ type Page struct {
 
 func (x *Page) Reset() {
 	*x = Page{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6137,7 +6341,7 @@ func (x *Page) String() string {
 func (*Page) ProtoMessage() {}
 
 func (x *Page) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[60]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6150,7 +6354,7 @@ func (x *Page) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Page.ProtoReflect.Descriptor instead.
 func (*Page) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{60}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *Page) GetRe() uint64 {
@@ -6259,7 +6463,7 @@ type Gap struct {
 
 func (x *Gap) Reset() {
 	*x = Gap{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6271,7 +6475,7 @@ func (x *Gap) String() string {
 func (*Gap) ProtoMessage() {}
 
 func (x *Gap) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[61]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6284,7 +6488,7 @@ func (x *Gap) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Gap.ProtoReflect.Descriptor instead.
 func (*Gap) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{61}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *Gap) GetConv() string {
@@ -6331,7 +6535,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6343,7 +6547,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[62]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6356,7 +6560,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{62}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *Invitation) GetRe() uint64 {
@@ -6428,7 +6632,7 @@ type Invitations struct {
 
 func (x *Invitations) Reset() {
 	*x = Invitations{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6440,7 +6644,7 @@ func (x *Invitations) String() string {
 func (*Invitations) ProtoMessage() {}
 
 func (x *Invitations) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[63]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6453,7 +6657,7 @@ func (x *Invitations) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitations.ProtoReflect.Descriptor instead.
 func (*Invitations) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{63}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *Invitations) GetRe() uint64 {
@@ -6496,7 +6700,7 @@ type Sent struct {
 
 func (x *Sent) Reset() {
 	*x = Sent{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6508,7 +6712,7 @@ func (x *Sent) String() string {
 func (*Sent) ProtoMessage() {}
 
 func (x *Sent) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[64]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6521,7 +6725,7 @@ func (x *Sent) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Sent.ProtoReflect.Descriptor instead.
 func (*Sent) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{64}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *Sent) GetRe() uint64 {
@@ -6619,7 +6823,7 @@ type Event struct {
 
 func (x *Event) Reset() {
 	*x = Event{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6631,7 +6835,7 @@ func (x *Event) String() string {
 func (*Event) ProtoMessage() {}
 
 func (x *Event) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[65]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6644,7 +6848,7 @@ func (x *Event) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Event.ProtoReflect.Descriptor instead.
 func (*Event) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{65}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *Event) GetConv() string {
@@ -6800,7 +7004,7 @@ type Bans struct {
 
 func (x *Bans) Reset() {
 	*x = Bans{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6812,7 +7016,7 @@ func (x *Bans) String() string {
 func (*Bans) ProtoMessage() {}
 
 func (x *Bans) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[66]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6825,7 +7029,7 @@ func (x *Bans) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bans.ProtoReflect.Descriptor instead.
 func (*Bans) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{66}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Bans) GetRe() uint64 {
@@ -6884,7 +7088,7 @@ type Notifications struct {
 
 func (x *Notifications) Reset() {
 	*x = Notifications{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6896,7 +7100,7 @@ func (x *Notifications) String() string {
 func (*Notifications) ProtoMessage() {}
 
 func (x *Notifications) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[67]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6909,7 +7113,7 @@ func (x *Notifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Notifications.ProtoReflect.Descriptor instead.
 func (*Notifications) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{67}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *Notifications) GetRe() uint64 {
@@ -7007,7 +7211,7 @@ type Presence struct {
 
 func (x *Presence) Reset() {
 	*x = Presence{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7019,7 +7223,7 @@ func (x *Presence) String() string {
 func (*Presence) ProtoMessage() {}
 
 func (x *Presence) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[68]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7032,7 +7236,7 @@ func (x *Presence) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Presence.ProtoReflect.Descriptor instead.
 func (*Presence) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{68}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Presence) GetUser() string {
@@ -7074,7 +7278,7 @@ type TypingNotice struct {
 
 func (x *TypingNotice) Reset() {
 	*x = TypingNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7086,7 +7290,7 @@ func (x *TypingNotice) String() string {
 func (*TypingNotice) ProtoMessage() {}
 
 func (x *TypingNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[69]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7099,7 +7303,7 @@ func (x *TypingNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use TypingNotice.ProtoReflect.Descriptor instead.
 func (*TypingNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{69}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *TypingNotice) GetConv() string {
@@ -7142,7 +7346,7 @@ type Profile struct {
 
 func (x *Profile) Reset() {
 	*x = Profile{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7154,7 +7358,7 @@ func (x *Profile) String() string {
 func (*Profile) ProtoMessage() {}
 
 func (x *Profile) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[70]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7167,7 +7371,7 @@ func (x *Profile) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profile.ProtoReflect.Descriptor instead.
 func (*Profile) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{70}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *Profile) GetUser() string {
@@ -7250,7 +7454,7 @@ type Profiles struct {
 
 func (x *Profiles) Reset() {
 	*x = Profiles{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7262,7 +7466,7 @@ func (x *Profiles) String() string {
 func (*Profiles) ProtoMessage() {}
 
 func (x *Profiles) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[71]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7275,7 +7479,7 @@ func (x *Profiles) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Profiles.ProtoReflect.Descriptor instead.
 func (*Profiles) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{71}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Profiles) GetRe() uint64 {
@@ -7322,7 +7526,7 @@ type MarkNotice struct {
 
 func (x *MarkNotice) Reset() {
 	*x = MarkNotice{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7334,7 +7538,7 @@ func (x *MarkNotice) String() string {
 func (*MarkNotice) ProtoMessage() {}
 
 func (x *MarkNotice) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[72]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7347,7 +7551,7 @@ func (x *MarkNotice) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MarkNotice.ProtoReflect.Descriptor instead.
 func (*MarkNotice) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{72}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *MarkNotice) GetConv() string {
@@ -7403,7 +7607,7 @@ type Rooms struct {
 
 func (x *Rooms) Reset() {
 	*x = Rooms{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7415,7 +7619,7 @@ func (x *Rooms) String() string {
 func (*Rooms) ProtoMessage() {}
 
 func (x *Rooms) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[73]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7428,7 +7632,7 @@ func (x *Rooms) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rooms.ProtoReflect.Descriptor instead.
 func (*Rooms) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{73}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *Rooms) GetRe() uint64 {
@@ -7482,7 +7686,7 @@ type Members struct {
 
 func (x *Members) Reset() {
 	*x = Members{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7494,7 +7698,7 @@ func (x *Members) String() string {
 func (*Members) ProtoMessage() {}
 
 func (x *Members) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[74]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7507,7 +7711,7 @@ func (x *Members) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Members.ProtoReflect.Descriptor instead.
 func (*Members) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{74}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Members) GetRe() uint64 {
@@ -7562,7 +7766,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7574,7 +7778,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[75]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7587,7 +7791,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{75}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Found) GetRe() uint64 {
@@ -7657,14 +7861,18 @@ type Welcome struct {
 	// The server's time, in Unix milliseconds. Only with `incomplete`.
 	Now *uint64 `protobuf:"varint,1101,opt,name=now,proto3,oneof" json:"now,omitempty"`
 	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
-	NoBlocks      *bool `protobuf:"varint,4200,opt,name=no_blocks,json=noBlocks,proto3,oneof" json:"no_blocks,omitempty"`
+	NoBlocks *bool `protobuf:"varint,4200,opt,name=no_blocks,json=noBlocks,proto3,oneof" json:"no_blocks,omitempty"`
+	// The server supports the `sync` frame.
+	Sync *bool `protobuf:"varint,4800,opt,name=sync,proto3,oneof" json:"sync,omitempty"`
+	// The server will send the `heartbeat` frames that `hello` has asked for.
+	Heartbeats    *bool `protobuf:"varint,4801,opt,name=heartbeats,proto3,oneof" json:"heartbeats,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Welcome) Reset() {
 	*x = Welcome{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7676,7 +7884,7 @@ func (x *Welcome) String() string {
 func (*Welcome) ProtoMessage() {}
 
 func (x *Welcome) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[76]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7689,7 +7897,7 @@ func (x *Welcome) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Welcome.ProtoReflect.Descriptor instead.
 func (*Welcome) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{76}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Welcome) GetRe() uint64 {
@@ -7818,6 +8026,20 @@ func (x *Welcome) GetNoBlocks() bool {
 	return false
 }
 
+func (x *Welcome) GetSync() bool {
+	if x != nil && x.Sync != nil {
+		return *x.Sync
+	}
+	return false
+}
+
+func (x *Welcome) GetHeartbeats() bool {
+	if x != nil && x.Heartbeats != nil {
+		return *x.Heartbeats
+	}
+	return false
+}
+
 type OK struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
@@ -7828,7 +8050,7 @@ type OK struct {
 
 func (x *OK) Reset() {
 	*x = OK{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7840,7 +8062,7 @@ func (x *OK) String() string {
 func (*OK) ProtoMessage() {}
 
 func (x *OK) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[77]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7853,7 +8075,7 @@ func (x *OK) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OK.ProtoReflect.Descriptor instead.
 func (*OK) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{77}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *OK) GetRe() uint64 {
@@ -7884,7 +8106,7 @@ type Goaway struct {
 
 func (x *Goaway) Reset() {
 	*x = Goaway{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7896,7 +8118,7 @@ func (x *Goaway) String() string {
 func (*Goaway) ProtoMessage() {}
 
 func (x *Goaway) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[78]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7909,7 +8131,7 @@ func (x *Goaway) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Goaway.ProtoReflect.Descriptor instead.
 func (*Goaway) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{78}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Goaway) GetReason() string {
@@ -7944,7 +8166,7 @@ type Outage struct {
 
 func (x *Outage) Reset() {
 	*x = Outage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7956,7 +8178,7 @@ func (x *Outage) String() string {
 func (*Outage) ProtoMessage() {}
 
 func (x *Outage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[79]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7969,7 +8191,7 @@ func (x *Outage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Outage.ProtoReflect.Descriptor instead.
 func (*Outage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{79}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Outage) GetConvs() []string {
@@ -7989,7 +8211,7 @@ type Progress struct {
 
 func (x *Progress) Reset() {
 	*x = Progress{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8001,7 +8223,7 @@ func (x *Progress) String() string {
 func (*Progress) ProtoMessage() {}
 
 func (x *Progress) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[80]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8014,7 +8236,170 @@ func (x *Progress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Progress.ProtoReflect.Descriptor instead.
 func (*Progress) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{80}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+}
+
+// Shows that the connection works. Sent only to clients that set `heartbeat_ms` in `hello`.
+type Heartbeat struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The server's time, in Unix milliseconds.
+	Now           uint64 `protobuf:"varint,1,opt,name=now,proto3" json:"now,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Heartbeat) Reset() {
+	*x = Heartbeat{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Heartbeat) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Heartbeat) ProtoMessage() {}
+
+func (x *Heartbeat) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Heartbeat.ProtoReflect.Descriptor instead.
+func (*Heartbeat) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+}
+
+func (x *Heartbeat) GetNow() uint64 {
+	if x != nil {
+		return x.Now
+	}
+	return 0
+}
+
+// The response to `sync`, which follows those of its parts.
+type Synced struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Re    uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	// One for each response that is worth keeping, including the unchanged ones.
+	Digests []*PartDigest `protobuf:"bytes,2,rep,name=digests,proto3" json:"digests,omitempty"`
+	// The users of `watch` who aren't watched.
+	Skipped       []string `protobuf:"bytes,3,rep,name=skipped,proto3" json:"skipped,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Synced) Reset() {
+	*x = Synced{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Synced) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Synced) ProtoMessage() {}
+
+func (x *Synced) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Synced.ProtoReflect.Descriptor instead.
+func (*Synced) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+}
+
+func (x *Synced) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Synced) GetDigests() []*PartDigest {
+	if x != nil {
+		return x.Digests
+	}
+	return nil
+}
+
+func (x *Synced) GetSkipped() []string {
+	if x != nil {
+		return x.Skipped
+	}
+	return nil
+}
+
+// Replaces the response to a part of `sync` if the client has it already.
+type Unchanged struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Re    uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	// One of those in `known`.
+	Digest        string `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Unchanged) Reset() {
+	*x = Unchanged{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Unchanged) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Unchanged) ProtoMessage() {}
+
+func (x *Unchanged) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Unchanged.ProtoReflect.Descriptor instead.
+func (*Unchanged) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+}
+
+func (x *Unchanged) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *Unchanged) GetDigest() string {
+	if x != nil {
+		return x.Digest
+	}
+	return ""
 }
 
 // The response to `thread`.
@@ -8054,7 +8439,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8066,7 +8451,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[81]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8079,7 +8464,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{81}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *Thread) GetRe() uint64 {
@@ -8209,7 +8594,7 @@ type Threads struct {
 
 func (x *Threads) Reset() {
 	*x = Threads{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8221,7 +8606,7 @@ func (x *Threads) String() string {
 func (*Threads) ProtoMessage() {}
 
 func (x *Threads) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[82]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8234,7 +8619,7 @@ func (x *Threads) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Threads.ProtoReflect.Descriptor instead.
 func (*Threads) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{82}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *Threads) GetRe() uint64 {
@@ -8278,7 +8663,7 @@ type ThreadMark struct {
 
 func (x *ThreadMark) Reset() {
 	*x = ThreadMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8290,7 +8675,7 @@ func (x *ThreadMark) String() string {
 func (*ThreadMark) ProtoMessage() {}
 
 func (x *ThreadMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[83]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8303,7 +8688,7 @@ func (x *ThreadMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ThreadMark.ProtoReflect.Descriptor instead.
 func (*ThreadMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{83}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ThreadMark) GetConv() string {
@@ -8353,7 +8738,7 @@ type ActivityItem struct {
 
 func (x *ActivityItem) Reset() {
 	*x = ActivityItem{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8365,7 +8750,7 @@ func (x *ActivityItem) String() string {
 func (*ActivityItem) ProtoMessage() {}
 
 func (x *ActivityItem) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[84]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8378,7 +8763,7 @@ func (x *ActivityItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ActivityItem.ProtoReflect.Descriptor instead.
 func (*ActivityItem) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{84}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ActivityItem) GetKind() string {
@@ -8430,7 +8815,7 @@ type DmSettings struct {
 
 func (x *DmSettings) Reset() {
 	*x = DmSettings{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8442,7 +8827,7 @@ func (x *DmSettings) String() string {
 func (*DmSettings) ProtoMessage() {}
 
 func (x *DmSettings) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[85]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8455,7 +8840,7 @@ func (x *DmSettings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DmSettings.ProtoReflect.Descriptor instead.
 func (*DmSettings) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{85}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *DmSettings) GetLeft() bool {
@@ -8483,7 +8868,7 @@ type ICEServer struct {
 
 func (x *ICEServer) Reset() {
 	*x = ICEServer{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8495,7 +8880,7 @@ func (x *ICEServer) String() string {
 func (*ICEServer) ProtoMessage() {}
 
 func (x *ICEServer) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[86]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8508,7 +8893,7 @@ func (x *ICEServer) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ICEServer.ProtoReflect.Descriptor instead.
 func (*ICEServer) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{86}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ICEServer) GetUsername() string {
@@ -8556,7 +8941,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8568,7 +8953,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[87]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8581,7 +8966,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{87}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *Unread) GetMessages() uint64 {
@@ -8653,7 +9038,7 @@ type EditedMentions struct {
 
 func (x *EditedMentions) Reset() {
 	*x = EditedMentions{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8665,7 +9050,7 @@ func (x *EditedMentions) String() string {
 func (*EditedMentions) ProtoMessage() {}
 
 func (x *EditedMentions) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[88]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8678,7 +9063,7 @@ func (x *EditedMentions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditedMentions.ProtoReflect.Descriptor instead.
 func (*EditedMentions) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{88}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
 }
 
 func (x *EditedMentions) GetMentions() uint64 {
@@ -8710,7 +9095,7 @@ type RecordQuery struct {
 
 func (x *RecordQuery) Reset() {
 	*x = RecordQuery{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8722,7 +9107,7 @@ func (x *RecordQuery) String() string {
 func (*RecordQuery) ProtoMessage() {}
 
 func (x *RecordQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[89]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8735,7 +9120,7 @@ func (x *RecordQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordQuery.ProtoReflect.Descriptor instead.
 func (*RecordQuery) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{89}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
 }
 
 func (x *RecordQuery) GetUser() string {
@@ -8786,7 +9171,7 @@ type RecordSet struct {
 
 func (x *RecordSet) Reset() {
 	*x = RecordSet{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8798,7 +9183,7 @@ func (x *RecordSet) String() string {
 func (*RecordSet) ProtoMessage() {}
 
 func (x *RecordSet) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[90]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8811,7 +9196,7 @@ func (x *RecordSet) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RecordSet.ProtoReflect.Descriptor instead.
 func (*RecordSet) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{90}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
 }
 
 func (x *RecordSet) GetUser() string {
@@ -8883,7 +9268,7 @@ type File struct {
 
 func (x *File) Reset() {
 	*x = File{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8895,7 +9280,7 @@ func (x *File) String() string {
 func (*File) ProtoMessage() {}
 
 func (x *File) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[91]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8908,7 +9293,7 @@ func (x *File) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use File.ProtoReflect.Descriptor instead.
 func (*File) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{91}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
 }
 
 func (x *File) GetId() string {
@@ -8969,7 +9354,7 @@ type FileID struct {
 
 func (x *FileID) Reset() {
 	*x = FileID{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8981,7 +9366,7 @@ func (x *FileID) String() string {
 func (*FileID) ProtoMessage() {}
 
 func (x *FileID) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[92]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8994,7 +9379,7 @@ func (x *FileID) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FileID.ProtoReflect.Descriptor instead.
 func (*FileID) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{92}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
 }
 
 func (x *FileID) GetId() string {
@@ -9018,7 +9403,7 @@ type Author struct {
 
 func (x *Author) Reset() {
 	*x = Author{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9030,7 +9415,7 @@ func (x *Author) String() string {
 func (*Author) ProtoMessage() {}
 
 func (x *Author) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[93]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9043,7 +9428,7 @@ func (x *Author) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Author.ProtoReflect.Descriptor instead.
 func (*Author) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{93}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
 }
 
 func (x *Author) GetUser() string {
@@ -9083,7 +9468,7 @@ type ReactionTotals struct {
 
 func (x *ReactionTotals) Reset() {
 	*x = ReactionTotals{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9095,7 +9480,7 @@ func (x *ReactionTotals) String() string {
 func (*ReactionTotals) ProtoMessage() {}
 
 func (x *ReactionTotals) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[94]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9108,7 +9493,7 @@ func (x *ReactionTotals) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionTotals.ProtoReflect.Descriptor instead.
 func (*ReactionTotals) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{94}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
 }
 
 func (x *ReactionTotals) GetMessage() string {
@@ -9153,7 +9538,7 @@ type ReactionCount struct {
 
 func (x *ReactionCount) Reset() {
 	*x = ReactionCount{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9165,7 +9550,7 @@ func (x *ReactionCount) String() string {
 func (*ReactionCount) ProtoMessage() {}
 
 func (x *ReactionCount) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[95]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9178,7 +9563,7 @@ func (x *ReactionCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReactionCount.ProtoReflect.Descriptor instead.
 func (*ReactionCount) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{95}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
 }
 
 func (x *ReactionCount) GetText() string {
@@ -9216,7 +9601,7 @@ type Effect struct {
 
 func (x *Effect) Reset() {
 	*x = Effect{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9228,7 +9613,7 @@ func (x *Effect) String() string {
 func (*Effect) ProtoMessage() {}
 
 func (x *Effect) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[96]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9241,7 +9626,7 @@ func (x *Effect) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Effect.ProtoReflect.Descriptor instead.
 func (*Effect) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{96}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
 }
 
 func (x *Effect) GetMemberCount() uint64 {
@@ -9269,7 +9654,7 @@ type Original struct {
 
 func (x *Original) Reset() {
 	*x = Original{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9281,7 +9666,7 @@ func (x *Original) String() string {
 func (*Original) ProtoMessage() {}
 
 func (x *Original) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[97]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9294,7 +9679,7 @@ func (x *Original) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Original.ProtoReflect.Descriptor instead.
 func (*Original) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{97}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
 }
 
 func (x *Original) GetConv() string {
@@ -9324,7 +9709,7 @@ type BannedUser struct {
 
 func (x *BannedUser) Reset() {
 	*x = BannedUser{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9336,7 +9721,7 @@ func (x *BannedUser) String() string {
 func (*BannedUser) ProtoMessage() {}
 
 func (x *BannedUser) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[98]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9349,7 +9734,7 @@ func (x *BannedUser) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BannedUser.ProtoReflect.Descriptor instead.
 func (*BannedUser) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{98}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
 }
 
 func (x *BannedUser) GetUser() string {
@@ -9383,7 +9768,7 @@ type Bookmark struct {
 
 func (x *Bookmark) Reset() {
 	*x = Bookmark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9395,7 +9780,7 @@ func (x *Bookmark) String() string {
 func (*Bookmark) ProtoMessage() {}
 
 func (x *Bookmark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[99]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9408,7 +9793,7 @@ func (x *Bookmark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Bookmark.ProtoReflect.Descriptor instead.
 func (*Bookmark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{99}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
 }
 
 func (x *Bookmark) GetConv() string {
@@ -9439,7 +9824,7 @@ type QuietHours struct {
 
 func (x *QuietHours) Reset() {
 	*x = QuietHours{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9451,7 +9836,7 @@ func (x *QuietHours) String() string {
 func (*QuietHours) ProtoMessage() {}
 
 func (x *QuietHours) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[100]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9464,7 +9849,7 @@ func (x *QuietHours) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use QuietHours.ProtoReflect.Descriptor instead.
 func (*QuietHours) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{100}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
 }
 
 func (x *QuietHours) GetFrom() string {
@@ -9499,7 +9884,7 @@ type PushSubscription struct {
 
 func (x *PushSubscription) Reset() {
 	*x = PushSubscription{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9511,7 +9896,7 @@ func (x *PushSubscription) String() string {
 func (*PushSubscription) ProtoMessage() {}
 
 func (x *PushSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[101]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9524,7 +9909,7 @@ func (x *PushSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushSubscription.ProtoReflect.Descriptor instead.
 func (*PushSubscription) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{101}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
 }
 
 func (x *PushSubscription) GetEndpoint() string {
@@ -9553,7 +9938,7 @@ type PushKeys struct {
 
 func (x *PushKeys) Reset() {
 	*x = PushKeys{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9565,7 +9950,7 @@ func (x *PushKeys) String() string {
 func (*PushKeys) ProtoMessage() {}
 
 func (x *PushKeys) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[102]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9578,7 +9963,7 @@ func (x *PushKeys) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PushKeys.ProtoReflect.Descriptor instead.
 func (*PushKeys) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{102}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
 }
 
 func (x *PushKeys) GetP256Dh() string {
@@ -9605,7 +9990,7 @@ type MemberMark struct {
 
 func (x *MemberMark) Reset() {
 	*x = MemberMark{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9617,7 +10002,7 @@ func (x *MemberMark) String() string {
 func (*MemberMark) ProtoMessage() {}
 
 func (x *MemberMark) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[103]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9630,7 +10015,7 @@ func (x *MemberMark) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MemberMark.ProtoReflect.Descriptor instead.
 func (*MemberMark) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{103}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
 }
 
 func (x *MemberMark) GetFrom() string {
@@ -9667,7 +10052,7 @@ type Room struct {
 
 func (x *Room) Reset() {
 	*x = Room{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9679,7 +10064,7 @@ func (x *Room) String() string {
 func (*Room) ProtoMessage() {}
 
 func (x *Room) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[104]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9692,7 +10077,7 @@ func (x *Room) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Room.ProtoReflect.Descriptor instead.
 func (*Room) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{104}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
 }
 
 func (x *Room) GetId() string {
@@ -9763,7 +10148,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9775,7 +10160,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[105]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9788,7 +10173,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{105}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
 }
 
 func (x *Member) GetUser() string {
@@ -9824,7 +10209,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9836,7 +10221,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[106]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9849,7 +10234,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{106}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{110}
 }
 
 func (x *FoundMessage) GetEvent() *Event {
@@ -9879,7 +10264,7 @@ type Wait struct {
 
 func (x *Wait) Reset() {
 	*x = Wait{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9891,7 +10276,7 @@ func (x *Wait) String() string {
 func (*Wait) ProtoMessage() {}
 
 func (x *Wait) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[107]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9904,7 +10289,7 @@ func (x *Wait) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Wait.ProtoReflect.Descriptor instead.
 func (*Wait) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{107}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{111}
 }
 
 func (x *Wait) GetMs() uint64 {
@@ -9936,7 +10321,7 @@ type Limits struct {
 
 func (x *Limits) Reset() {
 	*x = Limits{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[112]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -9948,7 +10333,7 @@ func (x *Limits) String() string {
 func (*Limits) ProtoMessage() {}
 
 func (x *Limits) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[108]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[112]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -9961,7 +10346,7 @@ func (x *Limits) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Limits.ProtoReflect.Descriptor instead.
 func (*Limits) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{108}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{112}
 }
 
 func (x *Limits) GetFrameBytes() uint64 {
@@ -10017,7 +10402,7 @@ type Place struct {
 
 func (x *Place) Reset() {
 	*x = Place{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[113]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10029,7 +10414,7 @@ func (x *Place) String() string {
 func (*Place) ProtoMessage() {}
 
 func (x *Place) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[109]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[113]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10042,7 +10427,7 @@ func (x *Place) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Place.ProtoReflect.Descriptor instead.
 func (*Place) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{109}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{113}
 }
 
 func (x *Place) GetName() string {
@@ -10055,6 +10440,59 @@ func (x *Place) GetName() string {
 func (x *Place) GetUrl() string {
 	if x != nil {
 		return x.Url
+	}
+	return ""
+}
+
+// The digest of the response to a part of `sync`.
+type PartDigest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Re            uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
+	Digest        string                 `protobuf:"bytes,2,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PartDigest) Reset() {
+	*x = PartDigest{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[114]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PartDigest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PartDigest) ProtoMessage() {}
+
+func (x *PartDigest) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[114]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PartDigest.ProtoReflect.Descriptor instead.
+func (*PartDigest) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{114}
+}
+
+func (x *PartDigest) GetRe() uint64 {
+	if x != nil {
+		return x.Re
+	}
+	return 0
+}
+
+func (x *PartDigest) GetDigest() string {
+	if x != nil {
+		return x.Digest
 	}
 	return ""
 }
@@ -10074,7 +10512,7 @@ type Preview struct {
 
 func (x *Preview) Reset() {
 	*x = Preview{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[115]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10086,7 +10524,7 @@ func (x *Preview) String() string {
 func (*Preview) ProtoMessage() {}
 
 func (x *Preview) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[110]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[115]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10099,7 +10537,7 @@ func (x *Preview) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Preview.ProtoReflect.Descriptor instead.
 func (*Preview) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{110}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{115}
 }
 
 func (x *Preview) GetId() string {
@@ -10141,7 +10579,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10153,7 +10591,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[111]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10166,7 +10604,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{111}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{116}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -10194,7 +10632,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[112]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10206,7 +10644,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[112]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10219,7 +10657,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{112}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -10247,7 +10685,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[113]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10259,7 +10697,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[113]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10272,7 +10710,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{113}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -10300,7 +10738,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[114]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10312,7 +10750,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[114]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10325,7 +10763,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{114}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -10346,7 +10784,7 @@ var File_edge_wire_wirepb_wire_proto protoreflect.FileDescriptor
 
 const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
-	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\xe8\x17\n" +
+	"\x1bedge/wire/wirepb/wire.proto\x12\x10parley.client.v1\"\x97\x18\n" +
 	"\n" +
 	"FromClient\x12/\n" +
 	"\x05hello\x18\x01 \x01(\v2\x17.parley.client.v1.HelloH\x00R\x05hello\x12,\n" +
@@ -10414,8 +10852,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"addRecords\x129\n" +
 	"\arecords\x18\xd1\x0f \x01(\v2\x1c.parley.client.v1.GetRecordsH\x00R\arecords\x12:\n" +
 	"\trenew_bot\x18\xe2\x13 \x01(\v2\x1a.parley.client.v1.RenewBotH\x00R\brenewBot\x127\n" +
-	"\x06blocks\x18\xbc\x1e \x01(\v2\x1c.parley.client.v1.ListBlocksH\x00R\x06blocksB\a\n" +
-	"\x05frame\"\xc9\x0f\n" +
+	"\x06blocks\x18\xbc\x1e \x01(\v2\x1c.parley.client.v1.ListBlocksH\x00R\x06blocks\x12-\n" +
+	"\x04sync\x18\xc0% \x01(\v2\x16.parley.client.v1.SyncH\x00R\x04syncB\a\n" +
+	"\x05frame\"\xfa\x10\n" +
 	"\n" +
 	"FromServer\x125\n" +
 	"\awelcome\x18\x01 \x01(\v2\x19.parley.client.v1.WelcomeH\x00R\awelcome\x12G\n" +
@@ -10458,7 +10897,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\arecords\x18\xd0\x0f \x01(\v2\x19.parley.client.v1.RecordsH\x00R\arecords\x12L\n" +
 	"\x0frecords_changed\x18\xd1\x0f \x01(\v2 .parley.client.v1.RecordsChangedH\x00R\x0erecordsChanged\x129\n" +
 	"\bprogress\x18\xa8\x14 \x01(\v2\x1a.parley.client.v1.ProgressH\x00R\bprogress\x123\n" +
-	"\x06blocks\x18\xbc\x1e \x01(\v2\x18.parley.client.v1.BlocksH\x00R\x06blocksB\a\n" +
+	"\x06blocks\x18\xbc\x1e \x01(\v2\x18.parley.client.v1.BlocksH\x00R\x06blocks\x123\n" +
+	"\x06synced\x18\xc0% \x01(\v2\x18.parley.client.v1.SyncedH\x00R\x06synced\x12<\n" +
+	"\tunchanged\x18\xc1% \x01(\v2\x1b.parley.client.v1.UnchangedH\x00R\tunchanged\x12<\n" +
+	"\theartbeat\x18\xc2% \x01(\v2\x1b.parley.client.v1.HeartbeatH\x00R\theartbeatB\a\n" +
 	"\x05frame\"\xb2\x01\n" +
 	"\fListActivity\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x17\n" +
@@ -10792,7 +11234,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_afterB\b\n" +
 	"\x06_limitB\f\n" +
 	"\n" +
-	"_time_zone\"\xfe\x03\n" +
+	"_time_zone\"\xb8\x04\n" +
 	"\x05Hello\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x14\n" +
 	"\x05token\x18\x02 \x01(\tR\x05token\x12\x1b\n" +
@@ -10805,7 +11247,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x05calls\x18\x8a\x0f \x01(\bH\x04R\x05calls\x88\x01\x01\x12&\n" +
 	"\flistening_ms\x18\x05 \x01(\x04H\x05R\vlisteningMs\x88\x01\x01\x12 \n" +
 	"\bprogress\x18\xa8\x14 \x01(\bH\x06R\bprogress\x88\x01\x01\x12-\n" +
-	"\x10no_room_receipts\x18\x06 \x01(\bH\aR\x0enoRoomReceipts\x88\x01\x01B\t\n" +
+	"\x10no_room_receipts\x18\x06 \x01(\bH\aR\x0enoRoomReceipts\x88\x01\x01\x12'\n" +
+	"\fheartbeat_ms\x18\xc0% \x01(\x04H\bR\vheartbeatMs\x88\x01\x01B\t\n" +
 	"\a_deviceB\x0e\n" +
 	"\f_merge_marksB\x10\n" +
 	"\x0e_requests_onlyB\n" +
@@ -10814,13 +11257,34 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06_callsB\x0f\n" +
 	"\r_listening_msB\v\n" +
 	"\t_progressB\x13\n" +
-	"\x11_no_room_receipts\"\x95\x01\n" +
+	"\x11_no_room_receiptsB\x0f\n" +
+	"\r_heartbeat_ms\"\xcf\x01\n" +
 	"\x04Ping\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
 	"\x03rtt\x18\x02 \x03(\v2\x1b.parley.client.v1.RegionRTTR\x03rtt\x12\x17\n" +
 	"\x04away\x18\x03 \x01(\bH\x00R\x04away\x88\x01\x01\x12,\n" +
-	"\x05waits\x18\x04 \x03(\v2\x16.parley.client.v1.WaitR\x05waitsB\a\n" +
-	"\x05_away\"\x90\x01\n" +
+	"\x05waits\x18\x04 \x03(\v2\x16.parley.client.v1.WaitR\x05waits\x12'\n" +
+	"\fheartbeat_ms\x18\xc0% \x01(\x04H\x01R\vheartbeatMs\x88\x01\x01B\a\n" +
+	"\x05_awayB\x0f\n" +
+	"\r_heartbeat_ms\"\x82\x04\n" +
+	"\x04Sync\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x122\n" +
+	"\x05watch\x18\x02 \x01(\v2\x17.parley.client.v1.WatchH\x00R\x05watch\x88\x01\x01\x12<\n" +
+	"\athreads\x18\x03 \x01(\v2\x1d.parley.client.v1.ListThreadsH\x01R\athreads\x88\x01\x01\x12?\n" +
+	"\bactivity\x18\x04 \x01(\v2\x1e.parley.client.v1.ListActivityH\x02R\bactivity\x88\x01\x01\x125\n" +
+	"\x06notify\x18\x05 \x01(\v2\x18.parley.client.v1.NotifyH\x03R\x06notify\x88\x01\x01\x12/\n" +
+	"\x04pins\x18\x06 \x01(\v2\x16.parley.client.v1.PinsH\x04R\x04pins\x88\x01\x01\x122\n" +
+	"\x05users\x18\a \x01(\v2\x17.parley.client.v1.WatchH\x05R\x05users\x88\x01\x01\x129\n" +
+	"\x06blocks\x18\b \x01(\v2\x1c.parley.client.v1.ListBlocksH\x06R\x06blocks\x88\x01\x01\x12\x14\n" +
+	"\x05known\x18\t \x03(\tR\x05knownB\b\n" +
+	"\x06_watchB\n" +
+	"\n" +
+	"\b_threadsB\v\n" +
+	"\t_activityB\t\n" +
+	"\a_notifyB\a\n" +
+	"\x05_pinsB\b\n" +
+	"\x06_usersB\t\n" +
+	"\a_blocks\"\x90\x01\n" +
 	"\fUpdateThread\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
@@ -10889,7 +11353,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\aexpires\x18\x04 \x01(\x04H\x01R\aexpires\x88\x01\x01B\r\n" +
 	"\v_relay_onlyB\n" +
 	"\n" +
-	"\b_expires\"\xad\b\n" +
+	"\b_expires\"\xe4\b\n" +
 	"\fConversation\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x0e\n" +
 	"\x02id\x18\x02 \x01(\tR\x02id\x12\x12\n" +
@@ -10920,7 +11384,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06direct\x18\xd1\x0f \x01(\bH\x0eR\x06direct\x88\x01\x01\x12\x1a\n" +
 	"\x05group\x18\xd4\x1b \x01(\bH\x0fR\x05group\x88\x01\x01\x12?\n" +
 	"\flast_message\x18\n" +
-	" \x01(\v2\x17.parley.client.v1.EventH\x10R\vlastMessage\x88\x01\x01B\x05\n" +
+	" \x01(\v2\x17.parley.client.v1.EventH\x10R\vlastMessage\x88\x01\x01\x12%\n" +
+	"\vhidden_upto\x18\xc0% \x01(\tH\x11R\n" +
+	"hiddenUpto\x88\x01\x01B\x05\n" +
 	"\x03_reB\x11\n" +
 	"\x0f_retention_daysB\x11\n" +
 	"\x0f_expired_beforeB\a\n" +
@@ -10939,7 +11405,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"_encryptedB\t\n" +
 	"\a_directB\b\n" +
 	"\x06_groupB\x0f\n" +
-	"\r_last_message\"\xae\x01\n" +
+	"\r_last_messageB\x0e\n" +
+	"\f_hidden_upto\"\xae\x01\n" +
 	"\rConversations\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12D\n" +
 	"\rconversations\x18\x02 \x03(\v2\x1e.parley.client.v1.ConversationR\rconversations\x12\x12\n" +
@@ -11151,7 +11618,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"incomplete\x18\x05 \x01(\bH\x01R\n" +
 	"incomplete\x88\x01\x01B\b\n" +
 	"\x06_afterB\r\n" +
-	"\v_incomplete\"\x9d\x05\n" +
+	"\v_incomplete\"\xf5\x05\n" +
 	"\aWelcome\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04user\x18\x02 \x01(\tR\x04user\x12\x18\n" +
@@ -11175,7 +11642,11 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"incomplete\x18\xcc\b \x01(\bH\x04R\n" +
 	"incomplete\x88\x01\x01\x12\x16\n" +
 	"\x03now\x18\xcd\b \x01(\x04H\x05R\x03now\x88\x01\x01\x12!\n" +
-	"\tno_blocks\x18\xe8  \x01(\bH\x06R\bnoBlocks\x88\x01\x01B\b\n" +
+	"\tno_blocks\x18\xe8  \x01(\bH\x06R\bnoBlocks\x88\x01\x01\x12\x18\n" +
+	"\x04sync\x18\xc0% \x01(\bH\aR\x04sync\x88\x01\x01\x12$\n" +
+	"\n" +
+	"heartbeats\x18\xc1% \x01(\bH\bR\n" +
+	"heartbeats\x88\x01\x01B\b\n" +
 	"\x06_callsB\t\n" +
 	"\a_betterB\v\n" +
 	"\t_push_keyB\r\n" +
@@ -11183,7 +11654,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\v_incompleteB\x06\n" +
 	"\x04_nowB\f\n" +
 	"\n" +
-	"_no_blocks\"3\n" +
+	"_no_blocksB\a\n" +
+	"\x05_syncB\r\n" +
+	"\v_heartbeats\"3\n" +
 	"\x02OK\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x15\n" +
 	"\x03now\x18\x02 \x01(\x04H\x00R\x03now\x88\x01\x01B\x06\n" +
@@ -11195,7 +11668,16 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x06Outage\x12\x14\n" +
 	"\x05convs\x18\x01 \x03(\tR\x05convs\"\n" +
 	"\n" +
-	"\bProgress\"\xf5\x05\n" +
+	"\bProgress\"\x1d\n" +
+	"\tHeartbeat\x12\x10\n" +
+	"\x03now\x18\x01 \x01(\x04R\x03now\"j\n" +
+	"\x06Synced\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x126\n" +
+	"\adigests\x18\x02 \x03(\v2\x1c.parley.client.v1.PartDigestR\adigests\x12\x18\n" +
+	"\askipped\x18\x03 \x03(\tR\askipped\"3\n" +
+	"\tUnchanged\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\tR\x06digest\"\xf5\x05\n" +
 	"\x06Thread\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
@@ -11417,7 +11899,11 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\v_file_bytes\"-\n" +
 	"\x05Place\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x10\n" +
-	"\x03url\x18\x02 \x01(\tR\x03url\"_\n" +
+	"\x03url\x18\x02 \x01(\tR\x03url\"4\n" +
+	"\n" +
+	"PartDigest\x12\x0e\n" +
+	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x16\n" +
+	"\x06digest\x18\x02 \x01(\tR\x06digest\"_\n" +
 	"\aPreview\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
@@ -11450,7 +11936,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 115)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -11499,74 +11985,79 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Search)(nil),           // 44: parley.client.v1.Search
 	(*Hello)(nil),            // 45: parley.client.v1.Hello
 	(*Ping)(nil),             // 46: parley.client.v1.Ping
-	(*UpdateThread)(nil),     // 47: parley.client.v1.UpdateThread
-	(*ListThreads)(nil),      // 48: parley.client.v1.ListThreads
-	(*Activity)(nil),         // 49: parley.client.v1.Activity
-	(*Blocks)(nil),           // 50: parley.client.v1.Blocks
-	(*Bot)(nil),              // 51: parley.client.v1.Bot
-	(*Bots)(nil),             // 52: parley.client.v1.Bots
-	(*SignalNotice)(nil),     // 53: parley.client.v1.SignalNotice
-	(*ICE)(nil),              // 54: parley.client.v1.ICE
-	(*Conversation)(nil),     // 55: parley.client.v1.Conversation
-	(*Conversations)(nil),    // 56: parley.client.v1.Conversations
-	(*Records)(nil),          // 57: parley.client.v1.Records
-	(*RecordsChanged)(nil),   // 58: parley.client.v1.RecordsChanged
-	(*Error)(nil),            // 59: parley.client.v1.Error
-	(*Page)(nil),             // 60: parley.client.v1.Page
-	(*Gap)(nil),              // 61: parley.client.v1.Gap
-	(*Invitation)(nil),       // 62: parley.client.v1.Invitation
-	(*Invitations)(nil),      // 63: parley.client.v1.Invitations
-	(*Sent)(nil),             // 64: parley.client.v1.Sent
-	(*Event)(nil),            // 65: parley.client.v1.Event
-	(*Bans)(nil),             // 66: parley.client.v1.Bans
-	(*Notifications)(nil),    // 67: parley.client.v1.Notifications
-	(*Presence)(nil),         // 68: parley.client.v1.Presence
-	(*TypingNotice)(nil),     // 69: parley.client.v1.TypingNotice
-	(*Profile)(nil),          // 70: parley.client.v1.Profile
-	(*Profiles)(nil),         // 71: parley.client.v1.Profiles
-	(*MarkNotice)(nil),       // 72: parley.client.v1.MarkNotice
-	(*Rooms)(nil),            // 73: parley.client.v1.Rooms
-	(*Members)(nil),          // 74: parley.client.v1.Members
-	(*Found)(nil),            // 75: parley.client.v1.Found
-	(*Welcome)(nil),          // 76: parley.client.v1.Welcome
-	(*OK)(nil),               // 77: parley.client.v1.OK
-	(*Goaway)(nil),           // 78: parley.client.v1.Goaway
-	(*Outage)(nil),           // 79: parley.client.v1.Outage
-	(*Progress)(nil),         // 80: parley.client.v1.Progress
-	(*Thread)(nil),           // 81: parley.client.v1.Thread
-	(*Threads)(nil),          // 82: parley.client.v1.Threads
-	(*ThreadMark)(nil),       // 83: parley.client.v1.ThreadMark
-	(*ActivityItem)(nil),     // 84: parley.client.v1.ActivityItem
-	(*DmSettings)(nil),       // 85: parley.client.v1.DmSettings
-	(*ICEServer)(nil),        // 86: parley.client.v1.ICEServer
-	(*Unread)(nil),           // 87: parley.client.v1.Unread
-	(*EditedMentions)(nil),   // 88: parley.client.v1.EditedMentions
-	(*RecordQuery)(nil),      // 89: parley.client.v1.RecordQuery
-	(*RecordSet)(nil),        // 90: parley.client.v1.RecordSet
-	(*File)(nil),             // 91: parley.client.v1.File
-	(*FileID)(nil),           // 92: parley.client.v1.FileID
-	(*Author)(nil),           // 93: parley.client.v1.Author
-	(*ReactionTotals)(nil),   // 94: parley.client.v1.ReactionTotals
-	(*ReactionCount)(nil),    // 95: parley.client.v1.ReactionCount
-	(*Effect)(nil),           // 96: parley.client.v1.Effect
-	(*Original)(nil),         // 97: parley.client.v1.Original
-	(*BannedUser)(nil),       // 98: parley.client.v1.BannedUser
-	(*Bookmark)(nil),         // 99: parley.client.v1.Bookmark
-	(*QuietHours)(nil),       // 100: parley.client.v1.QuietHours
-	(*PushSubscription)(nil), // 101: parley.client.v1.PushSubscription
-	(*PushKeys)(nil),         // 102: parley.client.v1.PushKeys
-	(*MemberMark)(nil),       // 103: parley.client.v1.MemberMark
-	(*Room)(nil),             // 104: parley.client.v1.Room
-	(*Member)(nil),           // 105: parley.client.v1.Member
-	(*FoundMessage)(nil),     // 106: parley.client.v1.FoundMessage
-	(*Wait)(nil),             // 107: parley.client.v1.Wait
-	(*Limits)(nil),           // 108: parley.client.v1.Limits
-	(*Place)(nil),            // 109: parley.client.v1.Place
-	(*Preview)(nil),          // 110: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 111: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 112: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 113: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 114: parley.client.v1.RegionRTT
+	(*Sync)(nil),             // 47: parley.client.v1.Sync
+	(*UpdateThread)(nil),     // 48: parley.client.v1.UpdateThread
+	(*ListThreads)(nil),      // 49: parley.client.v1.ListThreads
+	(*Activity)(nil),         // 50: parley.client.v1.Activity
+	(*Blocks)(nil),           // 51: parley.client.v1.Blocks
+	(*Bot)(nil),              // 52: parley.client.v1.Bot
+	(*Bots)(nil),             // 53: parley.client.v1.Bots
+	(*SignalNotice)(nil),     // 54: parley.client.v1.SignalNotice
+	(*ICE)(nil),              // 55: parley.client.v1.ICE
+	(*Conversation)(nil),     // 56: parley.client.v1.Conversation
+	(*Conversations)(nil),    // 57: parley.client.v1.Conversations
+	(*Records)(nil),          // 58: parley.client.v1.Records
+	(*RecordsChanged)(nil),   // 59: parley.client.v1.RecordsChanged
+	(*Error)(nil),            // 60: parley.client.v1.Error
+	(*Page)(nil),             // 61: parley.client.v1.Page
+	(*Gap)(nil),              // 62: parley.client.v1.Gap
+	(*Invitation)(nil),       // 63: parley.client.v1.Invitation
+	(*Invitations)(nil),      // 64: parley.client.v1.Invitations
+	(*Sent)(nil),             // 65: parley.client.v1.Sent
+	(*Event)(nil),            // 66: parley.client.v1.Event
+	(*Bans)(nil),             // 67: parley.client.v1.Bans
+	(*Notifications)(nil),    // 68: parley.client.v1.Notifications
+	(*Presence)(nil),         // 69: parley.client.v1.Presence
+	(*TypingNotice)(nil),     // 70: parley.client.v1.TypingNotice
+	(*Profile)(nil),          // 71: parley.client.v1.Profile
+	(*Profiles)(nil),         // 72: parley.client.v1.Profiles
+	(*MarkNotice)(nil),       // 73: parley.client.v1.MarkNotice
+	(*Rooms)(nil),            // 74: parley.client.v1.Rooms
+	(*Members)(nil),          // 75: parley.client.v1.Members
+	(*Found)(nil),            // 76: parley.client.v1.Found
+	(*Welcome)(nil),          // 77: parley.client.v1.Welcome
+	(*OK)(nil),               // 78: parley.client.v1.OK
+	(*Goaway)(nil),           // 79: parley.client.v1.Goaway
+	(*Outage)(nil),           // 80: parley.client.v1.Outage
+	(*Progress)(nil),         // 81: parley.client.v1.Progress
+	(*Heartbeat)(nil),        // 82: parley.client.v1.Heartbeat
+	(*Synced)(nil),           // 83: parley.client.v1.Synced
+	(*Unchanged)(nil),        // 84: parley.client.v1.Unchanged
+	(*Thread)(nil),           // 85: parley.client.v1.Thread
+	(*Threads)(nil),          // 86: parley.client.v1.Threads
+	(*ThreadMark)(nil),       // 87: parley.client.v1.ThreadMark
+	(*ActivityItem)(nil),     // 88: parley.client.v1.ActivityItem
+	(*DmSettings)(nil),       // 89: parley.client.v1.DmSettings
+	(*ICEServer)(nil),        // 90: parley.client.v1.ICEServer
+	(*Unread)(nil),           // 91: parley.client.v1.Unread
+	(*EditedMentions)(nil),   // 92: parley.client.v1.EditedMentions
+	(*RecordQuery)(nil),      // 93: parley.client.v1.RecordQuery
+	(*RecordSet)(nil),        // 94: parley.client.v1.RecordSet
+	(*File)(nil),             // 95: parley.client.v1.File
+	(*FileID)(nil),           // 96: parley.client.v1.FileID
+	(*Author)(nil),           // 97: parley.client.v1.Author
+	(*ReactionTotals)(nil),   // 98: parley.client.v1.ReactionTotals
+	(*ReactionCount)(nil),    // 99: parley.client.v1.ReactionCount
+	(*Effect)(nil),           // 100: parley.client.v1.Effect
+	(*Original)(nil),         // 101: parley.client.v1.Original
+	(*BannedUser)(nil),       // 102: parley.client.v1.BannedUser
+	(*Bookmark)(nil),         // 103: parley.client.v1.Bookmark
+	(*QuietHours)(nil),       // 104: parley.client.v1.QuietHours
+	(*PushSubscription)(nil), // 105: parley.client.v1.PushSubscription
+	(*PushKeys)(nil),         // 106: parley.client.v1.PushKeys
+	(*MemberMark)(nil),       // 107: parley.client.v1.MemberMark
+	(*Room)(nil),             // 108: parley.client.v1.Room
+	(*Member)(nil),           // 109: parley.client.v1.Member
+	(*FoundMessage)(nil),     // 110: parley.client.v1.FoundMessage
+	(*Wait)(nil),             // 111: parley.client.v1.Wait
+	(*Limits)(nil),           // 112: parley.client.v1.Limits
+	(*Place)(nil),            // 113: parley.client.v1.Place
+	(*PartDigest)(nil),       // 114: parley.client.v1.PartDigest
+	(*Preview)(nil),          // 115: parley.client.v1.Preview
+	(*LevelOfConv)(nil),      // 116: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 117: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 118: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 119: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	45,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -11614,8 +12105,8 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	23,  // 42: parley.client.v1.FromClient.ban:type_name -> parley.client.v1.Ban
 	23,  // 43: parley.client.v1.FromClient.unban:type_name -> parley.client.v1.Ban
 	24,  // 44: parley.client.v1.FromClient.bans:type_name -> parley.client.v1.MembersRequest
-	47,  // 45: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
-	48,  // 46: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
+	48,  // 45: parley.client.v1.FromClient.thread:type_name -> parley.client.v1.UpdateThread
+	49,  // 46: parley.client.v1.FromClient.threads:type_name -> parley.client.v1.ListThreads
 	2,   // 47: parley.client.v1.FromClient.activity:type_name -> parley.client.v1.ListActivity
 	35,  // 48: parley.client.v1.FromClient.room_bots:type_name -> parley.client.v1.RoomBots
 	36,  // 49: parley.client.v1.FromClient.revoke_bot:type_name -> parley.client.v1.RevokeBot
@@ -11626,99 +12117,111 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	15,  // 54: parley.client.v1.FromClient.records:type_name -> parley.client.v1.GetRecords
 	8,   // 55: parley.client.v1.FromClient.renew_bot:type_name -> parley.client.v1.RenewBot
 	4,   // 56: parley.client.v1.FromClient.blocks:type_name -> parley.client.v1.ListBlocks
-	76,  // 57: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
-	56,  // 58: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
-	55,  // 59: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
-	74,  // 60: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
-	65,  // 61: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
-	64,  // 62: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
-	60,  // 63: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
-	61,  // 64: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
-	72,  // 65: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
-	69,  // 66: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
-	68,  // 67: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
-	77,  // 68: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
-	77,  // 69: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
-	59,  // 70: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
-	78,  // 71: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
-	51,  // 72: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
-	52,  // 73: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
-	70,  // 74: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
-	71,  // 75: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
-	62,  // 76: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
-	63,  // 77: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
-	75,  // 78: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
-	67,  // 79: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
-	79,  // 80: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
-	73,  // 81: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
-	66,  // 82: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
-	81,  // 83: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
-	82,  // 84: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
-	83,  // 85: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
-	49,  // 86: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
-	53,  // 87: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
-	54,  // 88: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
-	57,  // 89: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
-	58,  // 90: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
-	80,  // 91: parley.client.v1.FromServer.progress:type_name -> parley.client.v1.Progress
-	50,  // 92: parley.client.v1.FromServer.blocks:type_name -> parley.client.v1.Blocks
-	89,  // 93: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
-	92,  // 94: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
-	97,  // 95: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
-	100, // 96: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
-	101, // 97: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	113, // 98: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	114, // 99: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
-	107, // 100: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
-	84,  // 101: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
-	51,  // 102: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
-	86,  // 103: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
-	105, // 104: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
-	65,  // 105: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
-	65,  // 106: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
-	87,  // 107: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
-	65,  // 108: parley.client.v1.Conversation.last_message:type_name -> parley.client.v1.Event
-	55,  // 109: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
-	90,  // 110: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	65,  // 111: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	81,  // 112: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	93,  // 113: parley.client.v1.Page.authors:type_name -> parley.client.v1.Author
-	94,  // 114: parley.client.v1.Page.reaction_totals:type_name -> parley.client.v1.ReactionTotals
-	62,  // 115: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	91,  // 116: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	96,  // 117: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
-	98,  // 118: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	111, // 119: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	100, // 120: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	99,  // 121: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	99,  // 122: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	70,  // 123: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	103, // 124: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	85,  // 125: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	104, // 126: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	105, // 127: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	103, // 128: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
-	106, // 129: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	55,  // 130: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	108, // 131: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	109, // 132: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	109, // 133: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	110, // 134: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	110, // 135: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	81,  // 136: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	65,  // 137: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	65,  // 138: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	88,  // 139: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
-	95,  // 140: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
-	105, // 141: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
-	102, // 142: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	65,  // 143: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	112, // 144: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	145, // [145:145] is the sub-list for method output_type
-	145, // [145:145] is the sub-list for method input_type
-	145, // [145:145] is the sub-list for extension type_name
-	145, // [145:145] is the sub-list for extension extendee
-	0,   // [0:145] is the sub-list for field type_name
+	47,  // 57: parley.client.v1.FromClient.sync:type_name -> parley.client.v1.Sync
+	77,  // 58: parley.client.v1.FromServer.welcome:type_name -> parley.client.v1.Welcome
+	57,  // 59: parley.client.v1.FromServer.conversations:type_name -> parley.client.v1.Conversations
+	56,  // 60: parley.client.v1.FromServer.conversation:type_name -> parley.client.v1.Conversation
+	75,  // 61: parley.client.v1.FromServer.members:type_name -> parley.client.v1.Members
+	66,  // 62: parley.client.v1.FromServer.event:type_name -> parley.client.v1.Event
+	65,  // 63: parley.client.v1.FromServer.sent:type_name -> parley.client.v1.Sent
+	61,  // 64: parley.client.v1.FromServer.page:type_name -> parley.client.v1.Page
+	62,  // 65: parley.client.v1.FromServer.gap:type_name -> parley.client.v1.Gap
+	73,  // 66: parley.client.v1.FromServer.mark:type_name -> parley.client.v1.MarkNotice
+	70,  // 67: parley.client.v1.FromServer.typing:type_name -> parley.client.v1.TypingNotice
+	69,  // 68: parley.client.v1.FromServer.presence:type_name -> parley.client.v1.Presence
+	78,  // 69: parley.client.v1.FromServer.pong:type_name -> parley.client.v1.OK
+	78,  // 70: parley.client.v1.FromServer.ok:type_name -> parley.client.v1.OK
+	60,  // 71: parley.client.v1.FromServer.error:type_name -> parley.client.v1.Error
+	79,  // 72: parley.client.v1.FromServer.goaway:type_name -> parley.client.v1.Goaway
+	52,  // 73: parley.client.v1.FromServer.bot:type_name -> parley.client.v1.Bot
+	53,  // 74: parley.client.v1.FromServer.bots:type_name -> parley.client.v1.Bots
+	71,  // 75: parley.client.v1.FromServer.profile:type_name -> parley.client.v1.Profile
+	72,  // 76: parley.client.v1.FromServer.profiles:type_name -> parley.client.v1.Profiles
+	63,  // 77: parley.client.v1.FromServer.invitation:type_name -> parley.client.v1.Invitation
+	64,  // 78: parley.client.v1.FromServer.invitations:type_name -> parley.client.v1.Invitations
+	76,  // 79: parley.client.v1.FromServer.found:type_name -> parley.client.v1.Found
+	68,  // 80: parley.client.v1.FromServer.notify:type_name -> parley.client.v1.Notifications
+	80,  // 81: parley.client.v1.FromServer.outage:type_name -> parley.client.v1.Outage
+	74,  // 82: parley.client.v1.FromServer.rooms:type_name -> parley.client.v1.Rooms
+	67,  // 83: parley.client.v1.FromServer.bans:type_name -> parley.client.v1.Bans
+	85,  // 84: parley.client.v1.FromServer.thread:type_name -> parley.client.v1.Thread
+	86,  // 85: parley.client.v1.FromServer.threads:type_name -> parley.client.v1.Threads
+	87,  // 86: parley.client.v1.FromServer.thread_mark:type_name -> parley.client.v1.ThreadMark
+	50,  // 87: parley.client.v1.FromServer.activity:type_name -> parley.client.v1.Activity
+	54,  // 88: parley.client.v1.FromServer.signal:type_name -> parley.client.v1.SignalNotice
+	55,  // 89: parley.client.v1.FromServer.ice:type_name -> parley.client.v1.ICE
+	58,  // 90: parley.client.v1.FromServer.records:type_name -> parley.client.v1.Records
+	59,  // 91: parley.client.v1.FromServer.records_changed:type_name -> parley.client.v1.RecordsChanged
+	81,  // 92: parley.client.v1.FromServer.progress:type_name -> parley.client.v1.Progress
+	51,  // 93: parley.client.v1.FromServer.blocks:type_name -> parley.client.v1.Blocks
+	83,  // 94: parley.client.v1.FromServer.synced:type_name -> parley.client.v1.Synced
+	84,  // 95: parley.client.v1.FromServer.unchanged:type_name -> parley.client.v1.Unchanged
+	82,  // 96: parley.client.v1.FromServer.heartbeat:type_name -> parley.client.v1.Heartbeat
+	93,  // 97: parley.client.v1.GetRecords.sets:type_name -> parley.client.v1.RecordQuery
+	96,  // 98: parley.client.v1.Send.files:type_name -> parley.client.v1.FileID
+	101, // 99: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
+	104, // 100: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
+	105, // 101: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
+	118, // 102: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	119, // 103: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	111, // 104: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
+	28,  // 105: parley.client.v1.Sync.watch:type_name -> parley.client.v1.Watch
+	49,  // 106: parley.client.v1.Sync.threads:type_name -> parley.client.v1.ListThreads
+	2,   // 107: parley.client.v1.Sync.activity:type_name -> parley.client.v1.ListActivity
+	25,  // 108: parley.client.v1.Sync.notify:type_name -> parley.client.v1.Notify
+	27,  // 109: parley.client.v1.Sync.pins:type_name -> parley.client.v1.Pins
+	28,  // 110: parley.client.v1.Sync.users:type_name -> parley.client.v1.Watch
+	4,   // 111: parley.client.v1.Sync.blocks:type_name -> parley.client.v1.ListBlocks
+	88,  // 112: parley.client.v1.Activity.items:type_name -> parley.client.v1.ActivityItem
+	52,  // 113: parley.client.v1.Bots.bots:type_name -> parley.client.v1.Bot
+	90,  // 114: parley.client.v1.ICE.servers:type_name -> parley.client.v1.ICEServer
+	109, // 115: parley.client.v1.Conversation.members:type_name -> parley.client.v1.Member
+	66,  // 116: parley.client.v1.Conversation.last:type_name -> parley.client.v1.Event
+	66,  // 117: parley.client.v1.Conversation.last_in_room:type_name -> parley.client.v1.Event
+	91,  // 118: parley.client.v1.Conversation.unread:type_name -> parley.client.v1.Unread
+	66,  // 119: parley.client.v1.Conversation.last_message:type_name -> parley.client.v1.Event
+	56,  // 120: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
+	94,  // 121: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
+	66,  // 122: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	85,  // 123: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	97,  // 124: parley.client.v1.Page.authors:type_name -> parley.client.v1.Author
+	98,  // 125: parley.client.v1.Page.reaction_totals:type_name -> parley.client.v1.ReactionTotals
+	63,  // 126: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	95,  // 127: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	100, // 128: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
+	102, // 129: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	116, // 130: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	104, // 131: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	103, // 132: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	103, // 133: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	71,  // 134: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	107, // 135: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	89,  // 136: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	108, // 137: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	109, // 138: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	107, // 139: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	110, // 140: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	56,  // 141: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	112, // 142: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	113, // 143: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	113, // 144: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	114, // 145: parley.client.v1.Synced.digests:type_name -> parley.client.v1.PartDigest
+	115, // 146: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	115, // 147: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	85,  // 148: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	66,  // 149: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	66,  // 150: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	92,  // 151: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
+	99,  // 152: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
+	109, // 153: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
+	106, // 154: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	66,  // 155: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	117, // 156: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	157, // [157:157] is the sub-list for method output_type
+	157, // [157:157] is the sub-list for method input_type
+	157, // [157:157] is the sub-list for extension type_name
+	157, // [157:157] is the sub-list for extension extendee
+	0,   // [0:157] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -11784,6 +12287,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromClient_Records)(nil),
 		(*FromClient_RenewBot)(nil),
 		(*FromClient_Blocks)(nil),
+		(*FromClient_Sync)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[1].OneofWrappers = []any{
 		(*FromServer_Welcome)(nil),
@@ -11822,6 +12326,9 @@ func file_edge_wire_wirepb_wire_proto_init() {
 		(*FromServer_RecordsChanged)(nil),
 		(*FromServer_Progress)(nil),
 		(*FromServer_Blocks)(nil),
+		(*FromServer_Synced)(nil),
+		(*FromServer_Unchanged)(nil),
+		(*FromServer_Heartbeat)(nil),
 	}
 	file_edge_wire_wirepb_wire_proto_msgTypes[2].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[5].OneofWrappers = []any{}
@@ -11859,47 +12366,48 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[54].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[55].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[56].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[58].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[57].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[59].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[60].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[61].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[62].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[64].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[63].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[65].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[67].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[66].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[68].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[70].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[69].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[71].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[72].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[73].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[75].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[74].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[76].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[77].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[81].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[82].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[83].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[84].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[78].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[85].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[86].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[87].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[88].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[89].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[90].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[91].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[92].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[93].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[94].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[96].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[95].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[97].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[98].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[100].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[104].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[105].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[107].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[108].OneofWrappers = []any{}
-	file_edge_wire_wirepb_wire_proto_msgTypes[110].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[109].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[111].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[112].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[115].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   115,
+			NumMessages:   120,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

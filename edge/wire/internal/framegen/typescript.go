@@ -96,6 +96,8 @@ func (p *protocol) typeScriptType(f *field) string {
 		return "Array<" + p.typeScriptType(f.Items) + ">"
 	case f.Values != nil:
 		return "Record<string, " + p.typeScriptType(f.Values) + ">"
+	case p.message(f.Type) != nil && p.message(f.Type).kind == client: // the client doesn't set the id of a part
+		return p.message(f.Type).typeScriptName() + " & { id: number }"
 	case p.message(f.Type) != nil:
 		return p.message(f.Type).typeScriptName()
 	}
