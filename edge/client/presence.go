@@ -45,7 +45,7 @@ func (c *Client) Ping(ctx context.Context, f wire.Ping) (time.Duration, error) {
 }
 
 // restoreSession restores the watched users and the away status in a new session.
-func (c *Client) restoreSession() {
+func (c *Client) restoreSession(w *wire.Welcome) {
 	c.mu.Lock()
 	users := slices.Sorted(maps.Keys(c.watched))
 	away := c.isAway
@@ -56,13 +56,14 @@ func (c *Client) restoreSession() {
 		c.putUnbounded(&request{id: f.ID, msg: wire.AppendClient(nil, f)})
 	}
 	for part := range slices.Chunk(users, wire.MaxUsers) {
-		c.restoreWatches(part, time.Time{})
+		c.restoreWatches(part, w.Sync, time.Time{})
 	}
 }
 
-// restoreWatches watches users again, in a request that is not sent before the time after. If the server refuses the
-// request because of some users, restoreWatches repeats it in halves until it has found these users, and removes them.
-func (c *Client) restoreWatches(users []string, after time.Time) {
+// restoreWatches watches users again, in a request that is not sent before the time after. A server with sync skips
+// the users whom this user may no longer watch. Other servers refuse the request, so restoreWatches repeats it in
+// halves until it has found these users, and removes them.
+func (c *Client) restoreWatches(users []string, hasSync bool, after time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -74,7 +75,12 @@ func (c *Client) restoreWatches(users []string, after time.Time) {
 		return
 	}
 
-	r := c.watchRequest(watchChange{users: users, isOn: true})
+	change := watchChange{users: users, isOn: true}
+	if hasSync {
+		change.syncID = c.newID()
+	}
+
+	r := c.watchRequest(change)
 	r.isThrottled = true
 	r.notBefore = after
 	r.answer = func(_ wire.ServerFrame, err error) {
@@ -82,10 +88,11 @@ func (c *Client) restoreWatches(users []string, after time.Time) {
 		switch {
 		case !errors.As(err, &refusal): // successful, or left to the next session
 		case refusal.Retryable():
-			c.restoreWatches(users, time.Now().Add(max(time.Duration(refusal.RetryMS)*time.Millisecond, minPause)))
+			pause := max(time.Duration(refusal.RetryMS)*time.Millisecond, minPause)
+			c.restoreWatches(users, hasSync, time.Now().Add(pause))
 		case len(users) > 1:
-			c.restoreWatches(users[:len(users)/2], time.Time{})
-			c.restoreWatches(users[len(users)/2:], time.Time{})
+			c.restoreWatches(users[:len(users)/2], hasSync, time.Time{})
+			c.restoreWatches(users[len(users)/2:], hasSync, time.Time{})
 		default:
 			c.removeWatched(users)
 		}

@@ -90,3 +90,20 @@ func TestARepeatedWatchDoesNotUndoALaterUnwatch(t *testing.T) {
 		expect("bob")
 	})
 }
+
+func TestWatchesAreRestoredWithASync(t *testing.T) {
+	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
+		p, _ := s.welcome(wire.Welcome{})
+		go func() { p.send(&wire.OK{Re: next[*wire.Watch](p).ID}) }()
+		require.NoError(t, c.Watch(t.Context(), "bob", "cem"))
+
+		for _, watched := range [][]string{{"bob", "cem"}, {"bob"}} {
+			p.cut()
+			p, _ = s.welcome(wire.Welcome{Sync: true})
+			f := next[*wire.Sync](p)
+			require.Equal(t, watched, f.Watch.Users)
+			p.send(&wire.OK{Re: f.Watch.ID}, &wire.Synced{Re: f.ID, Skipped: watched[1:]})
+			synctest.Wait()
+		}
+	})
+}

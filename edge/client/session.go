@@ -35,7 +35,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 		c.finishList()
 	}
 
-	c.restoreSession()
+	c.restoreSession(w)
 	c.announceRecords(nil)
 
 	c.mu.Lock()
@@ -97,6 +97,10 @@ func (c *Client) handle(f wire.ServerFrame) {
 		return
 	case *wire.Outage:
 		c.handleOutage(f)
+	case *wire.Synced:
+		if f.Re >= FirstID {
+			c.removeWatched(f.Skipped)
+		}
 	case *wire.RecordsChanged:
 		c.announceRecords(f)
 	case *wire.MarkNotice:

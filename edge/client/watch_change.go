@@ -11,11 +11,15 @@ import (
 type watchChange struct {
 	users      []string
 	isOn       bool
-	isObsolete bool // later changes have removed all its users
+	isObsolete bool   // later changes have removed all its users
+	syncID     uint64 // of the sync frame that carries a restored watch, or 0
 }
 
 func (w *watchChange) encode(id uint64) []byte {
-	if w.isOn {
+	switch {
+	case w.syncID != 0:
+		return wire.AppendClient(nil, &wire.Sync{ID: w.syncID, Watch: &wire.Watch{ID: id, Users: w.users}})
+	case w.isOn:
 		return wire.AppendClient(nil, &wire.Watch{ID: id, Users: w.users})
 	}
 	return wire.AppendClient(nil, &wire.Unwatch{ID: id, Users: w.users})
