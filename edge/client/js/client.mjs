@@ -91,11 +91,13 @@ export class Client {
       env,
       cursors: (bytes) => this.#delivery.hello(bytes),
       away: () => this.#session.isAway,
+      hidden: () => env.document?.hidden ?? this.#session.isAway,
       on: {
         state: () => hasStarted && this.#emit('state', { online: this.connection.state === 'online', reason: this.connection.reason }),
         welcome: (frame) => this.#welcome(frame),
         frame: (frame) => this.#frame(frame),
         answer: (frame) => this.#answer(frame),
+        unwatched: (users) => this.#session.forget(users),
         tokenError: (error) => this.#emit('token_error', error),
         signedOut: (message) => this.#end(new RequestError({ code: 'unauthenticated', message })),
       },

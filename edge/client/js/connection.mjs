@@ -5,7 +5,11 @@
 // away. Once on each connection to the configured URL it measures the round trips to the other regions, and moves to one that
 // is clearly nearer. On an event stream it regularly tries a WebSocket, and continues on that.
 //
-// If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if that stays silent too.
+// The requests that listeners make during a welcome go out as one frame (sync.mjs).
+//
+// It asks the server for heartbeats, and pings only if one is overdue or there is something to report. A server that sends none
+// is pinged regularly. If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if
+// that stays silent too.
 //
 // Each part of a frame restarts the deadlines. Where progress is invisible, they grow: with the size of a request, and
 // with each connection that is given up. After a handshake that got no answer, the next has a smaller hello or uses an
@@ -18,12 +22,15 @@ import { utf8Of } from './bytes.mjs';
 import { ServerClock } from './clock.mjs';
 import { isCookie } from './cookie.mjs';
 import { isNearer, Places } from './places.mjs';
+import { Sync } from './sync.mjs';
 import { OPEN_WITHIN, Transport } from './transport.mjs';
 import { Waits } from './waits.mjs';
 
-const PING_EVERY = 15_000;
-const PING_FIRST = 400; // between the first few pings, which measure the server's clock
-const PING_FIRST_COUNT = 4;
+const PING_EVERY = 15_000; // or a heartbeat
+const HEARTBEAT_HIDDEN = 60_000; // between the heartbeats for a page or an app that nobody sees
+const HEARTBEAT_LATE = 1500;
+const PING_FIRST = 400; // between the first pings, which measure the server's clock
+const PING_FIRST_COUNT = 2; // the first competes with the requests of the first screen
 const ANSWER_WITHIN = 10_000; // for any frame after a ping, and for welcome after connecting
 const ANSWER_MOST = 640_000; // ANSWER_WITHIN doubles up to this, and is reset when a connection has lasted as long
 const UPLOAD_BYTES = 4096; // what 16 kbit/s carry within PATIENCE_LEAST, and so within the server's 5 s for hello
@@ -81,14 +88,15 @@ export class RequestError extends Error {
 }
 
 export class Connection {
-  // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error) }. token is a string, or a
-  // function that returns one for each connection. cursors(bytes) returns the cursors of hello that fit, and away()
-  // whether the user is inactive. fallbacks and remembered are those of Places.
+  // on: { state(), welcome(frame), frame(frame), answer?(frame), signedOut(message), tokenError?(error), unwatched?(users) }.
+  // token is a string, or a function that returns one for each connection. cursors(bytes) returns the cursors of hello that fit,
+  // away() whether the user is inactive, and hidden() whether the page or app is off the screen. Call check() when one of the
+  // last two changes. fallbacks and remembered are those of Places.
   constructor({
     url, fallbacks, remembered, token, device = '', calls = false, noRoomReceipts = false, cursors, away = () => false,
-    on, env,
+    hidden = () => false, on, env,
   }) {
-    Object.assign(this, { device, calls, noRoomReceipts, cursors, away, on, env });
+    Object.assign(this, { device, calls, noRoomReceipts, cursors, away, hidden, on, env });
     this.getToken = typeof token === 'function' ? token : null;
     this.token = this.getToken ? '' : token; // of the latest connection that was this user's
     this.helloToken = this.token; // of the latest attempt; only welcome says whose it is
@@ -97,7 +105,10 @@ export class Connection {
     this.places = new Places(url, fallbacks, remembered);
     this.clock = new ServerClock();
     this.waits = new Waits(() => env.now());
+    this.sync = new Sync();
     this.isReporting = false; // a ping with waits is unanswered
+    this.isKnownAway = false; // what the latest ping has said
+    this.heartbeatMs = PING_EVERY; // what this connection has asked for
     this.state = 'closed';
     this.offline = false;
     this.lostAt = null; // local time at which the last connection was lost, or the first one was tried
@@ -205,7 +216,7 @@ export class Connection {
       else this.#awaitWelcome();
       this.#watchSends();
     };
-    socket.onmessage = ({ data }) => this.#receive(JSON.parse(data));
+    socket.onmessage = ({ data }) => this.#receive(this.sync.parse(data));
     socket.onclose = (close) => this.#closed(close);
     this.on.state();
   }
@@ -281,7 +292,7 @@ export class Connection {
     else this.#timer('retry', this.retryAt - now, () => this.open());
   }
 
-  // check sends a ping at once, to detect a connection that was lost while the device slept.
+  // check sends a ping at once, to report away() and hidden(), or to detect a connection that was lost while the device slept.
   check() {
     if (this.state === 'online') this.#ping();
   }
@@ -338,12 +349,31 @@ export class Connection {
       return;
     }
 
-    this.requests.set(id, { resolve, reject, bytes: sizeOf(text), type: frame.t });
+    if (frame.t === 'unwatch') this.#sendSync(); // it must not overtake a watch
+    const isPart = this.sync.add({ ...frame, id });
+    this.requests.set(id, { resolve, reject, bytes: isPart ? 0 : sizeOf(text), type: frame.t });
+    if (isPart) return;
+
+    if (frame.t === 'ping') this.isKnownAway = Boolean(frame.away);
     if (frame.t === 'send') {
       this.sends.set(id, this.env.now());
       if (this.sends.size === 1) this.#watchSends();
     }
     this.socket.send(text);
+  }
+
+  /** Sends the requests that were gathered. If the server refuses them as a whole, each gets its own try. */
+  #sendSync() {
+    const { frame, parts } = this.sync.end() ?? {};
+    if (!frame) return;
+
+    const onSynced = ({ digests = [], skipped = [] }) => {
+      this.sync.keep(digests);
+      if (skipped.length > 0) this.on.unwatched?.(skipped);
+    };
+    this.#call(frame, onSynced, ({ code }) => {
+      if (code !== 'lost') for (const part of parts) this.socket.send(JSON.stringify(part));
+    });
   }
 
   // watchSends starts to measure the silence anew, if a send is unanswered. A node answers a ping at once, also while the send
@@ -364,9 +394,10 @@ export class Connection {
     this.greeted = true;
     this.greetedAt = this.env.now();
     this.waits.noteActive(this.away());
+    this.heartbeatMs = this.#wantedHeartbeat();
     const hello = {
       t: 'hello', token: this.helloToken, device: this.device, cursors: this.cursors(this.cursorBytes),
-      merge_marks: true, partial: true, progress: true, ...(this.calls && { calls: true }),
+      merge_marks: true, partial: true, progress: true, heartbeat_ms: this.heartbeatMs, ...(this.calls && { calls: true }),
       listening_ms: this.waits.listening(), ...(this.noRoomReceipts && { no_room_receipts: true }),
     };
     this.#call(hello, (welcome) => this.#online(welcome), (error) => this.#refused(error));
@@ -384,6 +415,10 @@ export class Connection {
   #receive(frame) {
     if (frame.t === 'progress') {
       this.socket.onprogress();
+      return;
+    }
+    if (frame.t === 'heartbeat') { // it doesn't show that requests reach the server, so their deadlines stay
+      this.#heartbeat(frame);
       return;
     }
     if (this.state === 'online') this.#clear('answer');
@@ -449,8 +484,34 @@ export class Connection {
     }
     this.#trySocketAfter(SOCKET_AFTER);
     this.endSwitch();
-    this.on.welcome(welcome);
+    if (welcome.sync) this.sync.begin();
+    try {
+      this.on.welcome(welcome);
+    } finally {
+      this.#sendSync();
+    }
     this.on.state();
+  }
+
+  /** @param {{now: number}} frame */
+  #heartbeat({ now }) {
+    if (this.state !== 'online') return;
+    this.clock.addHeartbeat(this.env.now(), now);
+    this.waits.noteActive(this.away());
+
+    const hasNews = this.rtt || Boolean(this.away()) !== this.isKnownAway || this.#wantedHeartbeat() !== this.heartbeatMs;
+    if (hasNews) this.#ping();
+    else if (this.pings >= PING_FIRST_COUNT) this.#schedulePing();
+    this.on.state();
+  }
+
+  #wantedHeartbeat() {
+    return this.hidden() ? HEARTBEAT_HIDDEN : PING_EVERY;
+  }
+
+  #schedulePing() {
+    const quiet = this.welcome.heartbeats ? this.heartbeatMs + HEARTBEAT_LATE : PING_EVERY;
+    this.#timer('ping', this.pings < PING_FIRST_COUNT ? PING_FIRST : quiet, () => this.#ping());
   }
 
   // trySocketAfter tries to replace an event stream by a WebSocket after a time in ms.
@@ -616,13 +677,16 @@ export class Connection {
   // findNearer measures the round trips to the regions, sends them with the next ping, and moves to a region that is clearly nearer.
   async #findNearer() {
     const { socket } = this;
-    let here = await this.#distance(this.places.at);
+    // No way through the region that this is connected to is much shorter than the direct one.
+    const mayBeNearer = (place, than) => !place.unreachable && isNearer(Math.max((place.rtt_ms ?? 0) - than, 0), than);
+    const pinged = this.clock.rtt ?? Infinity; // a ping goes at least as far, so it often saves the measurement
+    const needsMeasuring = this.places.others.some((place) => mayBeNearer(place, pinged));
+    let here = needsMeasuring ? await this.#distance(this.places.at) : pinged;
     const rtt = {};
     let [nearest, shortest] = [null, here];
     for (const place of this.places.others) {
       if (isCookie(this.token) && !this.places.knowing.has(place.name)) continue;
-      // No way through the region that this is connected to is much shorter than the direct one.
-      if (place.unreachable || !isNearer(Math.max((place.rtt_ms ?? 0) - here, 0), here)) continue;
+      if (!mayBeNearer(place, here)) continue;
       const there = await this.#distance(place);
       if (there === Infinity) continue;
       rtt[place.name] = there;
@@ -650,9 +714,13 @@ export class Connection {
       const within = this.answerWithin + this.#uploadTime();
       this.#timer('answer', within, () => this.#giveUp('the server stopped responding'));
     }
-    this.#timer('ping', this.pings < PING_FIRST_COUNT ? PING_FIRST : PING_EVERY, () => this.#ping());
+    const ping = { t: 'ping' };
+    if (this.welcome.heartbeats && this.#wantedHeartbeat() !== this.heartbeatMs) {
+      this.heartbeatMs = this.#wantedHeartbeat();
+      ping.heartbeat_ms = this.heartbeatMs;
+    }
+    this.#schedulePing();
     try {
-      const ping = { t: 'ping' };
       if (this.away()) ping.away = true;
       if (this.rtt) ping.rtt = this.rtt;
       this.rtt = null;
@@ -737,6 +805,7 @@ export class Connection {
     const requests = [...this.requests.values()];
     this.requests.clear();
     this.sends.clear();
+    this.sync.drop();
     this.unavailable.clear();
     for (const { reject } of requests) reject(new RequestError({ code: 'lost', message: `Disconnected: ${reason}` }));
   }

@@ -70,11 +70,19 @@ export class SessionState {
   sending(frame) {
     const setsAway = frame.t === 'ping' && (frame.away ?? this.#isAway) !== undefined;
     if (setsAway) this.#isAway = Boolean(frame.away);
-    else if (frame.t === 'unwatch') for (const user of frame.users ?? []) this.#watched.delete(user);
+    else if (frame.t === 'unwatch') this.forget(frame.users ?? []);
     else if (frame.t === 'mark' && typeof frame.upto === 'string') {
       const upto = Cursor.max(Cursor.parse(this.#marks.get(frame.conv)?.upto), Cursor.parse(frame.upto));
       this.#marks.set(frame.conv, { ...frame, upto: Cursor.format(upto) });
     }
+  }
+
+  /**
+   * Notes that users are no longer watched.
+   * @param {string[]} users
+   */
+  forget(users) {
+    for (const user of users) this.#watched.delete(user);
   }
 
   /**

@@ -4,7 +4,7 @@
 const MIN_WAIT = 1000; // ms
 const MAX_UNREPORTED = 500; // further waits are dropped
 const MAX_PER_PING = 100;
-const ASLEEP_AFTER = 45_000; // ms; a running client pings or reconnects more often
+const ASLEEP_AFTER = 45_000; // ms; a visible client gets a heartbeat, pings or reconnects more often
 
 /** @typedef {{ms: number, node?: string}} Wait */
 

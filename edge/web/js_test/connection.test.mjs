@@ -301,7 +301,7 @@ test('a goaway names the regions to go to', async () => {
 });
 
 // misrouted has a page whose name leads to us-east, 90 ms away. eu-west is 10 ms away, and ap-south too far from us-east to be near.
-async function misrouted(better) {
+async function misrouted(better, pingMs = 90) {
   const time = new FakeTime();
   const net = sockets();
   const asked = new Set();
@@ -321,11 +321,22 @@ async function misrouted(better) {
   connection.open();
   net.last().open();
   await net.last().answer('hello', welcome({ region: 'us-east', ...better && { better } }));
+  for (const wait of better ? [] : [pingMs, 400]) {
+    await time.pass(wait);
+    await net.last().pong();
+  }
   return { time, net, asked, connection };
 }
 
+test('a page whose pings are quick measures nothing, and reports their round trip', async () => {
+  const t = await misrouted(undefined, 15);
+  t.asked.clear();
+  await t.time.pass(16_000);
+  assert.deepEqual([t.net.last().take('ping')[0].rtt, [...t.asked]], [{ 'us-east': 15 }, []]);
+});
+
 test('a page that was sent to the wrong region tells the distances and moves to the nearest one', async () => {
-  for (const [better, after] of [[undefined, 10_000], [{ name: 'eu-west', url: 'https://eu-west.test' }, 0]]) {
+  for (const [better, after] of [[undefined, 9510], [{ name: 'eu-west', url: 'https://eu-west.test' }, 0]]) {
     const t = await misrouted(better);
     await t.time.pass(after - 1);
     assert.equal(t.net.all.length, 1);

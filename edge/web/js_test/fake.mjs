@@ -94,6 +94,11 @@ export function sockets() {
       return out;
     }
 
+    /** Answers the pings, so that the connection outlasts their deadline. */
+    async pong() {
+      for (const { id } of this.take('ping')) await this.frame({ t: 'pong', re: id });
+    }
+
     // answer answers the one frame of a type, and returns it.
     async answer(t, answer) {
       const asked = this.take(t);

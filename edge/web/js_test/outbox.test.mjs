@@ -88,7 +88,10 @@ test('messages wait for an upload in every tab, and reactions don’t', async ()
   a.client.send(CONV, { text: 'next' });
   a.client.send(CONV, { text: '👍', kind: 'reaction', ref: `${US}/3` });
   assert.equal((await a.socket.answer('send', sent(4))).text, '👍');
-  await a.time.pass(11_000);
+  for (const ms of [1000, 10_000]) {
+    await a.time.pass(ms);
+    for (const { socket } of [a, b]) await socket.pong();
+  }
   assert.deepEqual([states(b), b.socket.take('send')], [['uploading', 'queued'], []]);
 
   await finish();

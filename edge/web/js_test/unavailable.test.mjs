@@ -167,7 +167,9 @@ test('a thread’s incomplete count doesn’t replace its summary', async () => 
   await answer(t, 'thread', { ...thread, replies: 1, incomplete: true });
   assert.equal(t.conv.log.events[0].replies, 5);
 
-  await t.time.pass(LONGEST_WAIT + 1000);
+  await t.time.pass(1000);
+  await t.socket.pong();
+  await t.time.pass(LONGEST_WAIT);
   await answer(t, 'thread', { ...thread, replies: 6 });
   assert.equal(t.conv.log.events[0].replies, 6);
 });

@@ -23,6 +23,7 @@ type Browsers struct {
 	*Parley
 
 	memories   sync.Map // of memory, by user
+	digests    sync.Map // of []string, by user: those of the responses that the browser has kept
 	reconnects atomic.Int64
 }
 
@@ -107,6 +108,10 @@ func (b *Browsers) signIn(c *parleyConn, open openRoom) (_ *wire.Welcome, hasNew
 		Partial:        true,
 		Progress:       true,
 		Calls:          true,
+		HeartbeatMS:    pingInterval.Milliseconds(),
+	}
+	if c.isHidden {
+		c.hello.HeartbeatMS = hiddenHeartbeat.Milliseconds()
 	}
 
 	cursors, hasNews := b.recall(c.user)
@@ -118,6 +123,7 @@ func (b *Browsers) signIn(c *parleyConn, open openRoom) (_ *wire.Welcome, hasNew
 		return nil, false, err
 	}
 
+	c.hasHeartbeats.Store(welcome.Heartbeats)
 	b.memories.Store(c.user, memoryOf(welcome, open.id))
 	return welcome, hasNews, nil
 }
@@ -128,40 +134,64 @@ func (b *Browsers) load(ctx context.Context, c *parleyConn, open openRoom) error
 	if err != nil {
 		return err
 	}
-	if _, err := c.askAll(ctx, firstScreen(welcome, open, hasNews)...); err != nil {
+
+	requests := firstScreen(welcome, open, hasNews)
+	if welcome.Sync {
+		err = b.sync(ctx, c, requests)
+	} else {
+		_, err = c.askAll(ctx, requests.Parts()...)
+	}
+	if err != nil {
 		return errors.Join(err, c.Close())
 	}
 	return nil
 }
 
+// sync makes the requests of the first screen together, and remembers the digests of the responses.
+func (b *Browsers) sync(ctx context.Context, c *parleyConn, f *wire.Sync) error {
+	stored, _ := b.digests.Load(c.user)
+	f.Known, _ = stored.([]string)
+	synced, err := c.sync(ctx, f)
+	if err != nil {
+		return err
+	}
+
+	var digests []string
+	for _, part := range synced.Digests {
+		digests = append(digests, part.Digest)
+	}
+	b.digests.Store(c.user, digests)
+	return nil
+}
+
 // firstScreen returns what the web client requests after a welcome. Its user has no unread mention, reply or
 // reaction, so it asks for Activity only if there is news.
-func firstScreen(welcome *wire.Welcome, open openRoom, hasNews bool) []wire.ClientFrame {
-	frames := []wire.ClientFrame{
-		&wire.ListThreads{ID: firstRequest + 1, Unread: true, Limit: threadsPage},
-		&wire.Notify{ID: firstRequest + 3},
+func firstScreen(welcome *wire.Welcome, open openRoom, hasNews bool) *wire.Sync {
+	f := &wire.Sync{
+		ID:      firstRequest + 7,
+		Threads: &wire.ListThreads{ID: firstRequest + 1, Unread: true, Limit: threadsPage},
+		Notify:  &wire.Notify{ID: firstRequest + 3},
 	}
 
 	if hasNews {
-		frames = append(frames, &wire.ListActivity{ID: firstRequest + 2, Unread: true, Limit: activityPage})
+		f.Activity = &wire.ListActivity{ID: firstRequest + 2, Unread: true, Limit: activityPage}
 	}
 	if !welcome.NoBlocks {
-		frames = append(frames, &wire.ListBlocks{ID: firstRequest})
+		f.Blocks = &wire.ListBlocks{ID: firstRequest}
 	}
 
 	if open.id.IsZero() && len(welcome.Conversations) > 0 {
 		open.id = welcome.Conversations[0].ID
 	}
 	if !open.id.IsZero() {
-		frames = append(frames, &wire.ListPins{ID: firstRequest + 4, Conv: open.id, SkipUnavailable: true})
+		f.Pins = &wire.ListPins{ID: firstRequest + 4, Conv: open.id, SkipUnavailable: true}
 	}
 
 	if people := peopleOnScreen(welcome, open); len(people) > 0 {
-		frames = append(frames,
-			&wire.Watch{ID: firstRequest + 5, Users: people},
-			&wire.GetProfiles{ID: firstRequest + 6, Users: slices.Concat(people, []string{welcome.User})})
+		f.Watch = &wire.Watch{ID: firstRequest + 5, Users: people}
+		f.Users = &wire.GetProfiles{ID: firstRequest + 6, Users: slices.Concat(people, []string{welcome.User})}
 	}
-	return frames
+	return f
 }
 
 // peopleOnScreen returns the other members of the open room and of the latest direct conversations.

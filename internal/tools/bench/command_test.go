@@ -235,9 +235,9 @@ func TestCostsSeparatesConnectionsMessagesAndReconnects(t *testing.T) {
 	const load = "costs --connections 300 --accounts 40 --conversations 10 --rate 5 --resumes 4 --database=false"
 	r, err := runBench(t, program, load+" --shards 1 --profiles "+dir)
 	require.NoError(t, err)
-	require.InDelta(t, 40, r.Units.Connection.ClientFrames, 4, "pings")
+	require.InDelta(t, 0, r.Units.Connection.ClientFrames, 1, "heartbeats replace the pings")
 	require.InDelta(t, 1+3+5, r.Units.Message.ClientFrames, 2, "a message, typing signals and the marks of visible pages")
-	require.InDelta(t, 5.2+4, r.Units.Reconnect.ClientFrames, 2, "the first screen and pings")
+	require.InDelta(t, 1+3, r.Units.Reconnect.ClientFrames, 1, "a sync and pings")
 	require.Positive(t, r.Units.Reconnect.EdgeCPUMillis)
 	require.Less(t, r.Units.Reconnect.EdgeCPUMillis, r.Units.Reconnect.NodeCPUMillis)
 	require.FileExists(t, filepath.Join(dir, "reconnecting", "node-10.pprof"))

@@ -71,6 +71,7 @@ func (p *page) connect(ctx context.Context) (*parleyConn, error) {
 		return nil, err
 	}
 	c.onConversation = func() { signal(p.joined) }
+	c.isHidden = p.isHidden
 	c.onEvent = p.see
 	c.onSent = func() { p.unacknowledged.Add(-1) }
 
@@ -174,8 +175,12 @@ func (p *page) cursor() event.Cursor {
 
 // writeFrames writes the outbox, read marks and pings until the page ends.
 func (p *page) writeFrames(write func(frame []byte) error) error {
-	pingDue := time.After(rand.N(pingInterval)) //nolint:gosec // not a secret
-	earlyPings := 0                             // still to be sent
+	pings := firstPingsWithoutHeartbeats // on this connection. The first connection leaves out the early ones
+	var pingDue <-chan time.Time
+	if !p.conn.Load().hasHeartbeats.Load() {
+		pingDue = time.After(rand.N(pingInterval)) //nolint:gosec // not a secret
+	}
+
 	var markDue <-chan time.Time
 	for {
 		var frame []byte
@@ -191,15 +196,12 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 			markDue = nil
 			frame = wire.AppendClient(nil, &wire.Mark{Conv: p.room.id, Upto: p.cursor(), RoomOnly: true})
 		case <-p.reconnected:
-			earlyPings = firstPings
+			pings = 0
 			pingDue = time.After(0)
 			continue
 		case <-pingDue:
-			earlyPings = max(earlyPings-1, 0)
-			pingDue = time.After(pingInterval)
-			if earlyPings > 0 {
-				pingDue = time.After(firstPingInterval)
-			}
+			pings++
+			pingDue = p.nextPing(pings)
 			frame = p.ping()
 		case frame = <-p.outbox:
 		}
@@ -208,6 +210,19 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 			return err
 		}
 	}
+}
+
+// nextPing returns when the next ping is due after some on this connection. With heartbeats, only one follows the first
+// pings, to report the round trips to the regions. It is sent early, so that it counts toward its reconnect.
+func (p *page) nextPing(sent int) <-chan time.Time {
+	hasHeartbeats := p.conn.Load().hasHeartbeats.Load()
+	switch {
+	case hasHeartbeats && sent <= firstPings, !hasHeartbeats && sent < firstPingsWithoutHeartbeats:
+		return time.After(firstPingInterval)
+	case hasHeartbeats:
+		return nil
+	}
+	return time.After(pingInterval)
 }
 
 func (p *page) ping() []byte {

@@ -116,9 +116,12 @@ type parleyConn struct {
 	isReading   bool   // start has succeeded
 	closed      atomic.Bool
 	answers     chan wire.ServerFrame // to a request other than a message
+	// hasHeartbeats is set if the welcome has promised heartbeat frames.
+	hasHeartbeats atomic.Bool
 
 	// Optional, and set before the sign-in.
 	hello          wire.Hello // its options
+	isHidden       bool       // it belongs to a hidden page
 	onEvent        func(position)
 	onConversation func()
 	onSent         func()
@@ -213,6 +216,7 @@ var (
 	isSent      = []byte(`{"t":"sent",`)
 	isMark      = []byte(`{"t":"mark",`)
 	isTyping    = []byte(`{"t":"typing",`)
+	isHeartbeat = []byte(`{"t":"heartbeat",`)
 	isProgress  = []byte(`{"t":"progress"`)
 	isPresence  = []byte(`{"t":"presence","user":"`)
 	quote       = []byte(`"`)
@@ -260,7 +264,7 @@ func (c *parleyConn) readFrame() error {
 			c.onSent()
 		}
 		return nil
-	case bytes.HasPrefix(msg, isMark), bytes.HasPrefix(msg, isTyping):
+	case bytes.HasPrefix(msg, isMark), bytes.HasPrefix(msg, isTyping), bytes.HasPrefix(msg, isHeartbeat):
 		return nil
 	case bytes.HasPrefix(msg, isPresence):
 		user, _, _ := bytes.Cut(msg[len(isPresence):], quote)

@@ -1,7 +1,9 @@
 package bench
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -33,11 +35,29 @@ func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFr
 
 // askAll sends requests, and returns their responses in any order. It repeats those for which the service is too busy.
 // Only one call may be in progress.
-func (c *parleyConn) askAll(ctx context.Context, frames ...wire.ClientFrame) (answers []wire.ServerFrame, err error) {
+func (c *parleyConn) askAll(ctx context.Context, frames ...wire.ClientFrame) ([]wire.ServerFrame, error) {
+	return c.sendAndAwait(ctx, frames, frames)
+}
+
+// sync is askAll for a sync and its parts.
+func (c *parleyConn) sync(ctx context.Context, f *wire.Sync) (*wire.Synced, error) {
+	answers, err := c.sendAndAwait(ctx, []wire.ClientFrame{f}, append(f.Parts(), f))
+	for _, answer := range answers {
+		if synced, ok := answer.(*wire.Synced); ok {
+			return synced, nil
+		}
+	}
+	return nil, cmp.Or(err, errors.New("no synced frame among the responses"))
+}
+
+// sendAndAwait sends frames, and returns the responses to the requests that they are or contain.
+func (c *parleyConn) sendAndAwait(
+	ctx context.Context, frames, requests []wire.ClientFrame,
+) (answers []wire.ServerFrame, err error) {
 	ctx, cancel := context.WithTimeout(ctx, 10*answerWithin) // a busy node asks for delays of up to a minute
 	defer cancel()
 
-	for pause := time.Duration(0); len(frames) > 0; {
+	for pause := time.Duration(0); len(requests) > 0; frames = requests {
 		if pause > 0 && !retry.Sleep(ctx, pause) {
 			return nil, fmt.Errorf("the server keeps refusing a request from %s: %w", c.user, ctx.Err())
 		}
@@ -48,7 +68,7 @@ func (c *parleyConn) askAll(ctx context.Context, frames ...wire.ClientFrame) (an
 		}
 
 		pause = 0
-		for range len(frames) {
+		for range len(requests) {
 			answer, err := c.nextAnswer(ctx)
 			if err != nil {
 				return nil, err
@@ -59,7 +79,7 @@ func (c *parleyConn) askAll(ctx context.Context, frames ...wire.ClientFrame) (an
 			}
 			answers = append(answers, answer)
 			isAnswered := func(f wire.ClientFrame) bool { return f.RequestID() == answer.Answers() }
-			frames = slices.DeleteFunc(frames, isAnswered)
+			requests = slices.DeleteFunc(requests, isAnswered)
 		}
 	}
 	return answers, nil

@@ -16,9 +16,12 @@ import (
 const (
 	typingInterval = 3 * time.Second
 	markDelay      = time.Second
-	pingInterval   = 15 * time.Second
-	// A connection begins with firstPings, which measure the node's clock.
-	firstPings, firstPingInterval = 4, 400 * time.Millisecond
+	pingInterval   = 15 * time.Second // or that of heartbeats, if the service sends them
+	// hiddenHeartbeat is the interval between the heartbeats for a hidden page.
+	hiddenHeartbeat = time.Minute
+	// A connection begins with pings that measure the node's clock. Releases without heartbeats send more.
+	firstPings, firstPingsWithoutHeartbeats = 2, 4
+	firstPingInterval                       = 400 * time.Millisecond
 )
 
 // typingSignals is how many signals precede a message, and typingLead is how early the last one is sent.
@@ -161,7 +164,7 @@ func (s *webService) reconnectAtRate(ctx context.Context, pages []*page, begin t
 					return err
 				}
 				s.reconnectTimes.record(due.Sub(begin), time.Since(due))
-				return s.fetchAfterWelcome(ctx, p.conn.Load().baseURL)
+				return s.fetchAfterWelcome(ctx, p.conn.Load())
 			})
 			return nil
 		})

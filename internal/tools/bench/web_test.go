@@ -42,14 +42,16 @@ func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 	require.NoError(t, err)
 	for name, value := range map[string]int64{
 		"PING_FIRST": firstPingInterval.Milliseconds(), "PING_FIRST_COUNT": firstPings, "PROBES": distanceProbes,
+		"HEARTBEAT_HIDDEN": hiddenHeartbeat.Milliseconds(),
 	} {
-		require.Contains(t, string(source), fmt.Sprintf("const %s = %d;", name, value), "update the benchmark")
+		want := strings.ReplaceAll(fmt.Sprintf("const %s = %d;", name, value), "_", "")
+		require.Contains(t, strings.ReplaceAll(string(source), "_", ""), want, "update the benchmark")
 	}
 }
 
 func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		p := newPage(nil)
+		p := connectedPage(false)
 		defer p.end()
 		marks, pings := make(chan string, 10), make(chan string, 10)
 		go p.writeFrames(func(frame []byte) error {
@@ -74,26 +76,39 @@ func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 	})
 }
 
-func TestHiddenPageIsAwayAndPingsFourTimesAfterAReconnect(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		p := newPage(nil)
-		defer p.end()
-		p.isHidden = true
-		p.see(position{[]byte("us-east.aaaaaa"), 3})
-		signal(p.reconnected)
+func TestHiddenPageIsAwayAndPingsAsItsReleaseDoesAfterAReconnect(t *testing.T) {
+	for hasHeartbeats, want := range map[bool]int{
+		false: firstPingsWithoutHeartbeats + 2,
+		true:  firstPings + 1,
+	} {
+		clocktest.Bubble(t, func(t *testing.T) {
+			p := connectedPage(hasHeartbeats)
+			defer p.end()
+			p.isHidden = true
+			p.see(position{[]byte("us-east.aaaaaa"), 3})
+			signal(p.reconnected)
 
-		frames := make(chan string, 10)
-		go p.writeFrames(func(frame []byte) error {
-			frames <- string(frame)
-			return nil
+			frames := make(chan string, 10)
+			go p.writeFrames(func(frame []byte) error {
+				frames <- string(frame)
+				return nil
+			})
+
+			time.Sleep(5 * pingInterval / 2) // virtual time
+			require.Len(t, frames, want)
+			for range want {
+				require.JSONEq(t, `{"t":"ping","id":1000,"away":true}`, <-frames)
+			}
 		})
+	}
+}
 
-		time.Sleep(pingInterval) // virtual time
-		require.Len(t, frames, firstPings)
-		for range firstPings {
-			require.JSONEq(t, `{"t":"ping","id":1000,"away":true}`, <-frames)
-		}
-	})
+// connectedPage returns a page that has had a welcome.
+func connectedPage(hasHeartbeats bool) *page {
+	p := newPage(nil)
+	p.conn.Store(&parleyConn{})
+	p.conn.Load().hasHeartbeats.Store(hasHeartbeats)
+	return p
 }
 
 func TestEveryFifthReconnectHasMissedOneMessage(t *testing.T) {

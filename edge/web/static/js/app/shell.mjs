@@ -147,7 +147,8 @@ export class Shell {
       withoutLocation: async (/** @type {File} */ file) => (await parts.location()).withoutLocation(file),
       loadEncryption: () => this.#loadEncryption(),
     };
-    return new Client({ url: location.origin, token, user: userOf(token), store, away: isAway, isActive, on, env });
+    const attention = { away: isAway, hidden: () => !isShown(), isActive };
+    return new Client({ url: location.origin, token, user: userOf(token), store, ...attention, on, env });
   }
 
   async #loadEncryption() {
@@ -318,7 +319,7 @@ export class Shell {
       connection.retryNow();
       connection.check();
       this.#changed();
-    }, signal);
+    }, () => connection.check(), signal);
     listen(document, 'keydown', (event) => this.#onKey(event));
     store.onChanged((/** @type {string} */ name, /** @type {unknown} */ removed) => {
       if (name === SIGNED_OUT && removed === userOf(token)) {
@@ -328,7 +329,10 @@ export class Shell {
     }, signal);
     // The network view shows which regions can be reached by now. Others only repeat a first request that has failed.
     const needsRegions = () => settings.get('view') === 'network' || connection.places.count === 0;
-    const links = setInterval(() => needsRegions() && isShown() && connection.locate(), LINKS_EVERY);
+    const links = setInterval(() => {
+      if (needsRegions() && isShown()) connection.locate();
+      if (settings.get('view') === 'network' && isShown()) connection.check(); // for the round trip that it shows
+    }, LINKS_EVERY);
     signal.addEventListener('abort', () => clearInterval(links));
   }
 

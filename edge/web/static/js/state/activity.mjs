@@ -169,14 +169,21 @@ export class Activity {
    * unblock, or following a thread: see onUnreadThread.
    * @param {Welcome} welcome
    */
-  #onWelcome({ conversations, more, incomplete }) {
+  #onWelcome({ conversations, more, incomplete, sync }) {
     const known = this.#heads;
     this.#heads = new Map(conversations.map(({ id, head }) => [id, Cursor.parse(head)]));
     const hasNews = !known || [...this.#heads].some(([id, head]) => !Cursor.covers(known.get(id) ?? new Map(), head));
 
     this.#isCarriedOver = !hasNews && !more && !incomplete && !this.shown
       && this.#unread.isKnownEmpty && this.#client.blocks.isKnownEmpty;
-    if (!this.#isCarriedOver) this.#refreshIn(SOON * this.#random()); // after the requests of the first screen
+    if (this.#isCarriedOver) return;
+    if (sync) this.refresh(); // it shares the lookups of the first screen
+    else this.#refreshIn(SOON * this.#random()); // after the requests of the first screen
+  }
+
+  /** Notes that a direct conversation may have come back. The server lists nothing of a hidden one. */
+  onUnhidden() {
+    this.#refreshIn(SOON);
   }
 
   /** Notes that the server lists a thread as unread. The user may have followed it on another device. */

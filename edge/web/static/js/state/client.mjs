@@ -59,7 +59,7 @@ export class Client {
   // direct connection.
   // env.now() is a clock that nobody sets: it tells how long something takes. env.date() is the time of day.
   // user is the one that the token names, for the time before the server has confirmed it.
-  constructor({ url, token, user = '', store, away, isActive = () => true, on, env }) {
+  constructor({ url, token, user = '', store, away, hidden, isActive = () => true, on, env }) {
     this.observers = new Set();
     this.reactions = new Reactions(this);
     let isDue = false;
@@ -129,11 +129,13 @@ export class Client {
       noRoomReceipts: true,
       env,
       away,
+      hidden,
       cursors: (bytes) => this.cursors(bytes),
       on: {
         state: () => this.#state(),
         welcome: (frame) => this.#welcome(this.encrypted.screen(frame)),
         frame: (frame) => this.#frame(this.encrypted.screen(frame)),
+        unwatched: (users) => this.signals.forget(users),
         signedOut: (message) => on.signedOut(message),
       },
     });
@@ -191,9 +193,10 @@ export class Client {
   }
 
   // list returns the conversations, the latest active first, with favorites before the others and archived rooms last.
-  // One that the user has left stays while it is open, or has words for it that were not sent.
+  // One that the user has left or hidden stays while it is open, or has words for it that were not sent.
   list() {
-    const shown = this.#latestFirst().filter((c) => c.member || c.id === this.open || this.outbox.of(c.id).length > 0);
+    const isShown = (c) => (c.member && !c.isHidden) || c.id === this.open || this.outbox.of(c.id).length > 0;
+    const shown = this.#latestFirst().filter(isShown);
     const rank = (c) => (c.isArchived ? 2 : Number(!this.notify.isFavourite(c)));
     return shown.sort((a, b) => rank(a) - rank(b));
   }
@@ -533,6 +536,7 @@ export class Client {
   }
 
   #event(c, event) {
+    if (c.direct && (!c.member || c.isHidden)) this.activity.onUnhidden();
     if (c.direct) c.member = true; // one that the user has left comes back
     const mine = event.from === this.me;
     const isNews = !mine && !event.imported;
@@ -621,6 +625,7 @@ export class Client {
   #marked(c, { from, upto, others = [], dm_settings: settings }) {
     if (settings) { // the user has left or blocked a direct conversation, here or on another device, or ended that
       c.member = !settings.left;
+      c.hiddenUpto = undefined;
       c.blocked = Boolean(settings.blocked);
     }
     for (const mark of [{ from, upto }, ...others]) {

@@ -101,6 +101,11 @@ export class Conversation {
     };
   }
 
+  /** Whether the server has described this direct conversation as hidden, and nothing has happened in it since. */
+  get isHidden() {
+    return Boolean(this.hiddenUpto) && Cursor.covers(this.hiddenUpto, this.log.cursor);
+  }
+
   // restore takes up the events of a record.
   restore({ cursor, events, more, loaded, sparse = false, threads = [], format }) {
     this.restored = true;
@@ -120,6 +125,7 @@ export class Conversation {
     const last = frame.last_in_room ?? frame.last;
     this.counter.count(frame);
     this.blocked = Boolean(blocked); // this user has blocked the other one
+    this.hiddenUpto = frame.hidden_upto && Cursor.parse(frame.hidden_upto); // see isHidden
     this.role = role; // this user's, in a room
     this.kind = !this.isEncrypted ? kind : this.id[14] === 'd' ? 'dm' : 'room'; // the server can't change an ID
     this.isGroup = Boolean(frame.group) && !this.isEncrypted; // its kind is 'room', for earlier clients

@@ -214,7 +214,22 @@ export class Directory {
     this.last = frames.at(-1)?.id ?? this.last;
     this.lastEvent = frames.at(-1)?.last;
     this.more = more && frames.length > 0;
-    queueMicrotask(() => this.#recountNext()); // the open conversation's requests go first
+    queueMicrotask(() => { // the open conversation's requests go first
+      this.#recountNext();
+      this.#refreshOmitted();
+    });
+  }
+
+  /** Asks about the direct conversations that the list has passed over: the user may have hidden them elsewhere. */
+  #refreshOmitted() {
+    const { conversations, connection } = this.client;
+    if (connection.state !== 'online' || connection.hasOutage) return;
+    for (const c of conversations.values()) {
+      const isShown = c.direct && c.member && !c.isHidden;
+      const isListed = this.#described.get(c) > this.#takenBefore;
+      const isPassed = !this.more || (this.lastEvent && isAfter(c.last, this.lastEvent));
+      if (isShown && !isListed && isPassed && !c.stale && !c.asking) this.refresh(c);
+    }
   }
 
   // take notes what a `conversation` says, unless a newer one has overtaken it. asked is #taken at its request.
@@ -268,6 +283,7 @@ export class Directory {
         const asked = this.#taken;
         const c = this.take(await client.connection.request({ t: 'info', conv }), asked);
         c.log.cursor = Cursor.max(c.log.cursor, strangers.get(conv));
+        if (c.direct) client.activity.onUnhidden();
         break;
       } catch (error) {
         if (error.code === 'lost') this.since = NEVER; // it may be anywhere in the next connection's list

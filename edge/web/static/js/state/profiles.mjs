@@ -28,6 +28,8 @@ export class Profiles {
   #authors = new Map();
   /** @type {Map<string, {conv: string, origin: string, seq: number}>} by user: an event whose page has their name */
   #written = new Map();
+  /** @type {Set<string>} the users whom views have shown while there was no connection */
+  #shownOffline = new Set();
   #date;
   #isTicking = false;
 
@@ -58,7 +60,18 @@ export class Profiles {
       this.isSupported = true;
       this.asked.clear(); // changes can have been missed
       for (const author of this.#authors.values()) author.isStale = true;
+      this.#askForShown();
     });
+  }
+
+  /** Requests the profiles that are on screen, together with the other requests of a new connection. */
+  #askForShown() {
+    for (const user of this.#shownOffline) {
+      this.asked.set(user, this.client.now());
+      this.waiting.add(user);
+    }
+    this.#shownOffline.clear();
+    this.#ask();
   }
 
   // restore takes up what an earlier page has stored for the user.
@@ -72,7 +85,8 @@ export class Profiles {
   // of returns the profile of a user as far as it is known, and requests it if it was not.
   of(user) {
     const { client } = this;
-    if (user && this.isSupported && !this.asked.has(user) && client.connection.state === 'online') {
+    if (user && client.connection.state !== 'online') this.#shownOffline.add(user);
+    else if (user && this.isSupported && !this.asked.has(user)) {
       this.asked.set(user, client.now());
       if (this.waiting.size === 0) client.after(() => this.#ask(), TOGETHER);
       this.waiting.add(user);
@@ -218,7 +232,8 @@ export class Profiles {
   }
 
   async #ask() {
-    const users = [...this.waiting].slice(0, ASKED);
+    const users = [...this.waiting].slice(0, ASKED).sort(); // so that the response can equal an earlier one
+    if (users.length === 0) return;
     for (const user of users) this.waiting.delete(user);
     if (this.waiting.size > 0) this.client.after(() => this.#ask(), TOGETHER);
     const crossed = new Map(); // by user: the changes that the response may lack

@@ -47,6 +47,14 @@ export class Signals {
     }
   }
 
+  /**
+   * Notes that the server hasn't watched some users. They are requested when they are next in view.
+   * @param {string[]} users
+   */
+  forget(users) {
+    for (const user of users) this.watched.delete(user);
+  }
+
   onPresence(presence) {
     if (this.watched.has(presence.user)) this.presence.set(presence.user, presence);
   }

@@ -15,7 +15,7 @@ export const isShown = () => document.visibilityState === 'visible';
 /** Reports whether the user has used the page in the last ten minutes, even if it is hidden now. */
 export const isActive = () => Date.now() - lastInputAt < ACTIVE_FOR;
 
-/** Reports whether the server should notify the user's devices. Each ping tells it. */
+/** Reports whether the server should notify the user's devices. */
 export const isAway = () => !isShown() || !isActive();
 
 /** Reports whether the user notices what appears in the page. */
@@ -30,12 +30,22 @@ export const isLookingAt = (el) => isLooking() && isVisible(el);
 /**
  * Follows the user's input. Opening the page and switching to it count, too.
  * @param {() => void} onReturn is called when the user is no longer away
+ * @param {() => void} onLeave is called when the page is hidden, or the user has been inactive for too long
  * @param {AbortSignal} signal
  */
-export function watchAttention(onReturn, signal) {
+export function watchAttention(onReturn, onLeave, signal) {
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  const checkActivity = () => {
+    timer = isActive() ? setTimeout(checkActivity, Math.min(ACTIVE_FOR, lastInputAt + ACTIVE_FOR - Date.now())) : undefined;
+    if (!timer && isShown()) onLeave();
+  };
+  signal.addEventListener('abort', () => clearTimeout(timer));
+
   const noteInput = (wasAway = isAway()) => {
     if (!isShown()) return;
     lastInputAt = Date.now();
+    timer ??= setTimeout(checkActivity, ACTIVE_FOR);
     if (wasAway) onReturn();
   };
   noteInput(false);
@@ -46,5 +56,5 @@ export function watchAttention(onReturn, signal) {
     if (movementX || movementY) noteInput(); // not when messages scroll under a resting pointer
   }, options);
   window.addEventListener('focus', () => noteInput(), { signal });
-  document.addEventListener('visibilitychange', () => noteInput(true), { signal });
+  document.addEventListener('visibilitychange', () => (isShown() ? noteInput(true) : onLeave()), { signal });
 }
