@@ -20,10 +20,14 @@ export class Browser {
   /**
    * @param {Network} network
    * @param {(f: () => void, ms: number) => void} after
+   * @param {boolean} [isPrivate] whether it is a further browser, without an archive or files
    */
-  constructor(network, after) {
+  constructor(network, after, isPrivate = false) {
     this.network = network;
     this.after = after;
+    this.isPrivate = isPrivate;
+    if (isPrivate) return;
+
     globalThis.indexedDB = indexedDBOf(this.archive, after);
     globalThis.IDBKeyRange = { bound: () => 'all' };
     globalThis.StorageEvent = StorageEvent;

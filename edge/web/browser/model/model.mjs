@@ -10,6 +10,7 @@ import { ERRORS } from './scenes_errors.mjs';
 import { LISTS } from './scenes_lists.mjs';
 import { OUTAGES } from './scenes_outages.mjs';
 import { PAGING } from './scenes_paging.mjs';
+import { RECONNECTS } from './scenes_reconnects.mjs';
 import { FAULTS, passDay } from './steps_faults.mjs';
 import { OTHERS } from './steps_others.mjs';
 import { USER } from './steps_user.mjs';
@@ -21,7 +22,7 @@ const REPORTED_FRAMES = 120;
 const REPORTED_LENGTH = 400; // characters of each
 const STEPS = {
   ...OTHERS, ...USER, ...FAULTS, ...COMMANDS,
-  ...SCENES, ...BROWSER, ...COSTS, ...ERRORS, ...LISTS, ...OUTAGES, ...PAGING,
+  ...SCENES, ...BROWSER, ...COSTS, ...ERRORS, ...LISTS, ...OUTAGES, ...PAGING, ...RECONNECTS,
 };
 
 const seed = Number(process.argv[2]);

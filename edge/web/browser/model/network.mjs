@@ -43,7 +43,7 @@ export class Network {
   unknown = new Set();
   /** The most conversations, pins or threads that the node lists at a time. */
   listed = Infinity;
-  /** Whether the region pages by messages in their current state. */
+  /** Whether the region pages by messages in their current state, and offers `sync`. */
   isUpgraded = true;
   /** Whether uploads are rejected. */
   rejectsFiles = false;
@@ -53,7 +53,9 @@ export class Network {
   sent = [];
   /** How many marks with the settings of a direct conversation the nodes have sent. */
   settingsMarks = 0;
-  /** When a frame other than a ping or its response last reached the network or a tab. */
+  /** How many responses the nodes have left out, because the tab had them. */
+  unchanged = 0;
+  /** When a frame other than a ping, its response or a heartbeat last reached the network or a tab. */
   usedAt = 0;
   /** When the last refused request is due again. */
   retryAt = 0;
@@ -163,18 +165,28 @@ class Socket {
   }
 
   send(data) {
-    const network = this.#network;
     const frame = JSON.parse(data);
+    const isSync = frame.t === 'sync';
+    if (isSync) for (const [name, part] of Object.entries(frame)) if (part.t) frame[name] = this.#admit(part);
+
+    const admitted = isSync ? frame : this.#admit(frame);
+    if (admitted) this.#cross(() => this.#node.send(JSON.stringify(admitted)));
+  }
+
+  /** Returns what the node makes of a request, or nothing if it refuses it. */
+  #admit(frame) {
+    const network = this.#network;
     this.#requests.set(frame.id, frame);
     if (frame.t !== 'ping') {
-      this.#note('>', data);
+      this.#note('>', JSON.stringify(frame));
       this.#countRepeats(frame);
       network.sent.push(frame);
     }
 
     const refusal = network.refuse(frame);
-    const sent = JSON.stringify(network.restrict(frame));
-    this.#cross(() => (refusal ? this.#receive(JSON.stringify(refusal)) : this.#node.send(sent)));
+    if (!refusal) return network.restrict(frame);
+    this.#cross(() => this.#receive(JSON.stringify(refusal)));
+    return undefined;
   }
 
   close() {
@@ -198,9 +210,13 @@ class Socket {
     const request = (frame.re && this.#requests.get(frame.re)) || {};
     this.#requests.delete(frame.re);
     if (frame.dm_settings) network.settingsMarks += 1;
+    if (frame.t === 'unchanged') network.unchanged += 1;
 
-    if (request.t === 'ping') this.#cross(() => this.onmessage?.({ data }));
-    else if (READS.has(request.t) || request.t === 'send') {
+    if (request.t === 'ping' || frame.t === 'heartbeat') this.#cross(() => this.onmessage?.({ data }));
+    else if (frame.t === 'synced') { // it follows the responses to its parts
+      const waitsFor = Math.max(this.#orderedAt - network.world.time.t, this.#held.size > 0 ? Math.max(...HOLDS) : 0);
+      this.#deliver(data, waitsFor + 1);
+    } else if (READS.has(request.t) || request.t === 'send') {
       this.#sendResponse(network.withoutOld(request, frame) ?? this.#shorten(frame) ?? data);
     } else {
       // A node sends no response about a conversation after the frame that ends the user's membership.
@@ -209,7 +225,9 @@ class Socket {
 
       const { t: now } = network.world.time;
       this.#orderedAt = Math.max(this.#orderedAt, now + network.hold(network.crossing / 4));
-      this.#deliver(this.#shorten(frame) ?? data, this.#orderedAt - now);
+      const lacksSync = frame.sync && !network.isUpgraded;
+      if (lacksSync) delete frame.sync;
+      this.#deliver(this.#shorten(frame) ?? (lacksSync ? JSON.stringify(frame) : data), this.#orderedAt - now);
     }
   }
 

@@ -277,7 +277,7 @@ export class Scenario extends Dice {
     const { client, alerts } = tab;
     const { rooms } = this.account;
     for (const [conv, room] of rooms) {
-      if (Boolean(client.get(conv)?.member) === Boolean(room)) continue;
+      if (Boolean(client.get(conv)?.member) === Boolean(room) || room?.info.hidden_upto) continue;
       yield `member of ${conv}: want ${Boolean(room)}`;
       return;
     }
@@ -290,7 +290,7 @@ export class Scenario extends Dice {
     if (!this.hadFaults) yield* equal('toasts', tab.notices.filter((text) => !/deleted “/.test(text)), []);
     alerts.length = 0;
 
-    for (const room of [...rooms.values()].filter(Boolean)) {
+    for (const room of [...rooms.values()].filter((each) => each && !each.info.hidden_upto)) {
       const problems = [...checkEntry(this, tab, room), ...checkJumps(tab, room)];
       if (client.open === room.info.id) {
         problems.push(...checkScreen(tab, room), ...checkLoaded(tab, room), ...checkDetails(tab, room));

@@ -120,7 +120,7 @@ export class Tab {
     });
     client.start();
     this.restored = new Promise((resolve) => { browser.after(resolve, archiveDelay); }).then(async () => {
-      client.restore(await this.archive.load());
+      client.restore(browser.isPrivate ? [] : await this.archive.load());
       this.#changed();
     });
   }
