@@ -9,9 +9,9 @@ const LAYERS = ['code', 'shared', 'media', 'state', 'peer', 'views', 'dialogs', 
   'panel', 'activity', 'account', 'admin', 'e2e', 'app'];
 
 test('imports point from admin, account and panel to views to state to shared, and never back', () => {
-  assert.deepEqual(readdirSync(JS).sort(), ['app.mjs', ...LAYERS].sort());
+  assert.deepEqual(readdirSync(JS).sort(), ['app.mjs', 'start.mjs', ...LAYERS].sort());
   for (const [i, layer] of LAYERS.entries()) {
-    const forbidden = ['app.mjs', ...LAYERS.slice(i + 1)].map((name) => new URL(name, JS).href);
+    const forbidden = ['app.mjs', 'start.mjs', ...LAYERS.slice(i + 1)].map((name) => new URL(name, JS).href);
     for (const name of readdirSync(new URL(layer, JS))) {
       const file = new URL(`${layer}/${name}`, JS);
       for (const [, path] of readFileSync(file, 'utf8').matchAll(/(?:from |import ?\(?)'(\.[^']+)'/g)) {

@@ -265,7 +265,7 @@ test('toasts cover neither the unread bar nor the composer', async (t) => {
   for (let i = 0; i < 60; i++) world.send('alice', id, { text: `line ${i}` });
   world.read('alice', id);
   await page.evaluate(async () => {
-    const app = document.querySelector('script[src$="app.mjs"]').src;
+    const app = document.querySelector('script[src$="start.mjs"]').src;
     const { lastingNotice } = await import(new URL('views/view_toasts.mjs', app));
     for (let i = 0; i < 3; i++) lastingNotice('Something has happened that takes a whole line to explain.');
   });

@@ -1,11 +1,14 @@
 // Words and colours for times, durations, users and regions.
 
-const clock = new Intl.DateTimeFormat(undefined, { hour: 'numeric', minute: '2-digit' });
-const exact = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyle: 'medium' });
-const dayMonth = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
-const date = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
-const longDay = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
-const longDate = new Intl.DateTimeFormat(undefined, { dateStyle: 'full' });
+import { hourCycle, locale, number, plural, t } from './i18n.mjs';
+
+const clock = new Intl.DateTimeFormat(locale, { hour: 'numeric', minute: '2-digit', hourCycle });
+const exact = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', hourCycle });
+const dayMonth = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short' });
+const date = new Intl.DateTimeFormat(locale, { dateStyle: 'medium' });
+const longDay = new Intl.DateTimeFormat(locale, { weekday: 'long', day: 'numeric', month: 'long' });
+const longDate = new Intl.DateTimeFormat(locale, { dateStyle: 'full' });
+const tenths = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
 
 const REGION_SEED = 343; // it keeps the usual regions apart
 
@@ -50,7 +53,7 @@ export function timeIn(timeZone, ts) {
   const date = new Date(ts);
   const minute = date.getHours() * 60 + date.getMinutes() + ahead;
   const weekday = minute < 0 || minute >= 24 * 60 ? 'short' : undefined;
-  return date.toLocaleString(undefined, { timeZone, weekday, hour: 'numeric', minute: '2-digit' });
+  return date.toLocaleString(locale, { timeZone, weekday, hour: 'numeric', minute: '2-digit', hourCycle });
 }
 
 // dayAt is when the day of a time begins, or one as many days later. It has neither to begin at midnight nor to last 24 hours.
@@ -63,8 +66,8 @@ export function dayAt(ts, later = 0) {
 const isSameYear = (a, b) => new Date(a).getFullYear() === new Date(b).getFullYear();
 
 export function day(ts, now = Date.now()) {
-  if (dayAt(ts) === dayAt(now)) return 'Today';
-  if (dayAt(ts) === dayAt(now, -1)) return 'Yesterday';
+  if (dayAt(ts) === dayAt(now)) return t('Today');
+  if (dayAt(ts) === dayAt(now, -1)) return t('Yesterday');
   return (isSameYear(ts, now) ? longDay : longDate).format(ts);
 }
 
@@ -91,16 +94,19 @@ export function when(ts, now = Date.now()) {
  */
 export function until(ts, now = Date.now()) {
   const isToday = dayAt(ts - 1) === dayAt(now);
-  if (ts === dayAt(ts)) return `Until the end of ${isToday ? 'today' : when(ts - 1, now)}`;
-  return `Until ${isToday ? '' : `${when(ts, now)}, `}${time(ts)}`;
+  if (ts === dayAt(ts)) {
+    return isToday ? t('Until the end of today') : t('Until the end of {date}', { date: when(ts - 1, now) });
+  }
+  if (isToday) return t('Until {time}', { time: time(ts) });
+  return t('Until {date}, {time}', { date: when(ts, now), time: time(ts) });
 }
 
 export function duration(ms) {
-  if (ms < 1) return '<1 ms';
-  if (ms < 1000) return `${Math.round(ms)} ms`;
-  if (ms < 60_000) return `${(ms / 1000).toFixed(1)} s`;
-  if (ms < 3_600_000) return `${Math.round(ms / 60_000)} min`;
-  return `${Math.round(ms / 3_600_000)} h`;
+  if (ms < 1) return t('<1 ms');
+  if (ms < 1000) return t('{milliseconds} ms', { milliseconds: Math.round(ms) });
+  if (ms < 60_000) return t('{seconds} s', { seconds: tenths.format(ms / 1000) });
+  if (ms < 3_600_000) return t('{minutes} min', { minutes: Math.round(ms / 60_000) });
+  return t('{hours} h', { hours: Math.round(ms / 3_600_000) });
 }
 
 /**
@@ -113,7 +119,7 @@ export function stopwatch(seconds) {
   return `${minutes < 60 ? minutes : `${Math.floor(minutes / 60)}:${pad(minutes)}`}:${pad(seconds)}`;
 }
 
-const UNITS = ['byte', 'kilobyte', 'megabyte', 'gigabyte'].map((unit, i) => new Intl.NumberFormat(undefined, { style: 'unit', unit, unitDisplay: i === 0 ? 'long' : 'short', maximumSignificantDigits: 3 }));
+const UNITS = ['byte', 'kilobyte', 'megabyte', 'gigabyte'].map((unit, i) => new Intl.NumberFormat(locale, { style: 'unit', unit, unitDisplay: i === 0 ? 'long' : 'short', maximumSignificantDigits: 3 }));
 
 // bytes is the size of a file.
 export function bytes(n) {
@@ -122,13 +128,14 @@ export function bytes(n) {
 }
 
 // few is a number for a small place. more says that there are more than n.
-export const few = (n, more = false) => (n > 99 ? '99+' : n > 0 ? `${n}${more ? '+' : ''}` : '');
+export const few = (n, more = false) => (n > 99 ? `${number(99)}+` : n > 0 ? `${number(n)}${more ? '+' : ''}` : '');
 
 // writing says who is typing, in as few words as it takes.
 export function writing(users) {
   if (users.length === 0) return '';
-  if (users.length > 2) return `${users.length} people are typing…`;
-  return users.length === 1 ? `${users[0]} is typing…` : `${users[0]} and ${users[1]} are typing…`;
+  if (users.length > 2) return plural(users.length, '{count} person is typing…', '{count} people are typing…');
+  const [name, other] = users;
+  return users.length === 1 ? t('{name} is typing…', { name }) : t('{name} and {other} are typing…', { name, other });
 }
 
 export function count(n, one, many = `${one}s`) {
@@ -170,4 +177,4 @@ export function initials(name) {
 export const unavailable = (things) => `${things} are temporarily unavailable. We’ll keep trying.`;
 
 /** Takes the place of one message that an outage hides. */
-export const UNAVAILABLE_MESSAGE = 'This message is temporarily unavailable.';
+export const UNAVAILABLE_MESSAGE = t('This message is temporarily unavailable.');

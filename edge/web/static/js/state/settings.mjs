@@ -1,11 +1,15 @@
 // Settings of this browser. They apply to all its tabs, and to the next start.
 
+import { LANGUAGES } from '../shared/languages.mjs';
+
 const PREFIX = 'parley.';
 
 // The settings and their values. The first is the default.
 const VALUES = {
   theme: ['system', 'light', 'dark'],
   layout: ['compact', 'bubbles'], // of messages and the sidebar
+  language: ['auto', ...Object.keys(LANGUAGES)], // applies at the next start
+  clock: ['auto', '12', '24'], // applies at the next start
   view: ['calm', 'network'], // network shows regions, delivery times and links that are cut
   regions: ['one', 'several'], // what the server last said; with one, nothing mentions regions or delivery times
   notify: ['ask', 'off', 'on'], // desktop notifications
