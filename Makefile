@@ -99,10 +99,15 @@ proto-check: ## check that generated code is up to date
 JS_EXEMPT = $(shell git cat-file -e 824251b0 2>/dev/null && echo 824251b0 || echo HEAD)
 
 .PHONY: js
-js: ## lint and type-check new JavaScript files, and check all against the oldest browsers
+js: ## lint and type-check new JavaScript files, check all against the oldest browsers, and check the catalogs
 	@$(SUITE) install js
 	node .ci/js/check.mjs $(JS_EXEMPT)
-	node --test --test-reporter=dot .ci/js/check.test.mjs
+	node --test --test-reporter=dot .ci/js/*.test.mjs
+
+.PHONY: catalogs
+catalogs: ## extract the web client's English texts, and remove unused translations
+	@$(SUITE) install js
+	node .ci/js/catalogs.mjs --write
 
 .PHONY: vet
 vet: ## run go vet
