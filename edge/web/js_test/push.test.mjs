@@ -52,7 +52,7 @@ function startWorker(subscribers, respond, setTimeout = (f, ms) => ms === TURN |
     navigator,
     registration,
     addEventListener: (type, listener) => listeners.set(type, listener),
-    caches: { open: async () => cache },
+    caches: { open: async () => cache, match: cache.match },
     setTimeout,
     fetch: async (url, { method = 'GET', headers, body = '' }) => {
       requests.push(`${method} ${decodeURIComponent(url)} ${headers.Authorization} ${body}`.trim());
@@ -278,4 +278,18 @@ test('a page that had to wait to close a notification leaves a newer one of the 
   worker.release();
   await setImmediate();
   assert.deepEqual(worker.shown(), ['tea']);
+});
+
+test('notifications are in the language of the stored catalog, and a name doesn’t decide their direction', async () => {
+  const texts = { 'New message': 'Neue Nachricht', '{count} new messages_other': '{count} neue Nachrichten' };
+  const stored = new Map([['/catalog', JSON.stringify({ language: 'de', texts })]]);
+  const worker = startWorker([], () => {}, undefined, stored);
+  const bodyOf = async (content) => {
+    await worker.fire('push', { data: { json: () => ({ conv: 'tea', count: 1, ...content }) } });
+    return worker.registration.shown.get('tea').body;
+  };
+  assert.equal(await bodyOf({}), 'Neue Nachricht');
+  assert.equal(await bodyOf({ count: 3 }), '3 neue Nachrichten');
+  assert.equal(await bodyOf({ call: 'missed' }), 'Missed call');
+  assert.equal(await bodyOf({ title: 'Tea', from: 'أحمد', text: 'OK?' }), '\u2068أحمد\u2069: OK?');
 });

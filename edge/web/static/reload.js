@@ -84,10 +84,12 @@
     }
   }
 
-  function showButton() {
+  async function showButton() {
+    const stored = await globalThis.caches?.match('/catalog').then((response) => response?.json()).catch(() => null);
+    const t = (english) => stored?.texts[english] || english; // see state/catalog.mjs
     const button = document.createElement('button');
     button.type = 'button';
-    button.textContent = 'Couldn’t load Parley. Try again';
+    button.textContent = t('Couldn’t load Parley. Try again');
     button.addEventListener('click', () => location.reload());
     document.getElementById('loading')?.replaceChildren(button);
   }

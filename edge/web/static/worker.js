@@ -6,6 +6,7 @@
 const CACHE = 'parley';
 const SUBSCRIBERS = 'parley-push'; // the cache in which state/push.mjs keeps a Subscriber for each user
 const ORDERS = 'parley-push-orders'; // the cache for noteOrder
+const CATALOGS = 'parley-catalog'; // the cache in which state/catalog.mjs keeps a StoredCatalog
 const PUSH_LIFETIME = 24 * 3_600_000; // ms for which a push can wait at its service
 const BACKLOG_GAP = 2000; // ms. The server leaves more between two alerts, so closer ones have waited at the service
 const RENEWAL_DELAYS = [0, 5000, 20_000]; // ms before each attempt to send a new subscription
@@ -13,12 +14,15 @@ const RING_FOR = 45_000; // ms
 const MAX_SHOWN = 50; // messages in a request to /v1/push/read
 const FILES = /\/s\/[0-9a-f]{20}\/[\w./-]+/g;
 const FIXED = ['/reload.js', '/manifest.webmanifest'];
-const TYPES = { js: 'javascript', mjs: 'javascript', css: 'css', png: 'png', svg: 'svg', webmanifest: 'json' };
+const TYPES = {
+  js: 'javascript', mjs: 'javascript', css: 'css', png: 'png', svg: 'svg', json: 'json', webmanifest: 'json',
+};
 const STALLED_AFTER = 30_000; // ms
 const PATIENCE = 2500; // ms for which the network may delay a page that is kept
 const TURN = 4000; // ms for which a notification waits for its turn, as in state/push.mjs
 
 let lastProgress = 0; // when a download last received bytes
+let catalog; // the StoredCatalog at the latest push, unless the language is English
 
 const after = (ms, value) => new Promise((resolve) => { setTimeout(resolve, ms, value); });
 
@@ -99,6 +103,23 @@ async function keep(response) {
   const [version] = names[0].match(/\/s\/[0-9a-f]{20}\//);
   const outdated = known.filter((name) => name.startsWith('/s/') && !name.startsWith(version));
   await Promise.all(outdated.map((name) => cache.delete(name)));
+  await renewCatalog(version).catch(() => {}); // the earlier one stands in
+}
+
+/** @returns {Promise<import('./js/state/catalog.mjs').StoredCatalog | undefined>} */
+const storedCatalog = async () => (await caches.match('/catalog', { cacheName: CATALOGS }))?.json();
+
+/** @param {string} version the start of its files' paths */
+async function renewCatalog(version) {
+  const stored = await storedCatalog();
+  if (!stored || stored.path.startsWith(version)) return;
+  const path = stored.path.replace(/^\/s\/\w+\//, version);
+  const response = await download(path);
+  if (!isFile(path, response)) return;
+
+  const renewed = JSON.stringify({ ...stored, path, texts: await response.json() });
+  const isStillChosen = (await storedCatalog())?.path === stored.path;
+  if (isStillChosen) await (await caches.open(CATALOGS)).put('/catalog', new Response(renewed));
 }
 
 // page answers with the present page, or with the one that is kept if the network does not answer soon.
@@ -144,6 +165,7 @@ addEventListener('push', (event) => {
 /** @param {Push} content */
 async function handlePush(content) {
   const ringing = await navigator.locks.request(`push ${content.conv}`, async () => {
+    catalog = await storedCatalog().catch(() => undefined);
     const { isOutdated, isBacklog } = await noteOrder(content).catch(() => ({})); // the storage may be full
     if (isOutdated) await showAgain(content);
     else if (content.call === 'ringing') return ring(content);
@@ -186,7 +208,8 @@ async function noteOrder({ conv, order, call, silent }) {
  */
 async function showAgain({ conv, event, thread, call }) {
   const [shown] = await Promise.race([listShown({ tag: conv }), after(TURN, [])]);
-  const withoutText = { title: 'Parley', body: call ? 'Called you' : 'New message', data: { conv, event, thread } };
+  const label = call ? t('Called you') : t('New message');
+  const withoutText = { title: 'Parley', body: label, data: { conv, event, thread } };
   const { title, body, data, requireInteraction } = shown ?? withoutText;
   await display(title, { body, data, requireInteraction, icon: await iconUrl(), tag: conv, silent: true });
 }
@@ -227,7 +250,7 @@ async function iconUrl() {
  * @param {{conv: string, event: string, title?: string, text?: string}} content
  * @returns {Promise<{runOut: () => Promise<void>}>} runOut waits for that end
  */
-async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
+async function ring({ conv, event, title = 'Parley', text = t('Incoming call') }) {
   const options = { icon: await iconUrl(), tag: conv };
   const ringsUntil = Date.now() + RING_FOR;
   const urgent = { renotify: true, requireInteraction: true, vibrate: [400, 200, 400] };
@@ -236,7 +259,7 @@ async function ring({ conv, event, title = 'Parley', text = 'Incoming call' }) {
     await after(RING_FOR);
     const [shown] = await listShown({ tag: conv });
     if (shown?.data.ringsUntil !== ringsUntil) return;
-    await display(title, { ...options, body: 'Called you', silent: true, data: { conv, event } });
+    await display(title, { ...options, body: t('Called you'), silent: true, data: { conv, event } });
   };
   return { runOut };
 }
@@ -248,16 +271,50 @@ async function show({ conv, read, title, from, text, event, message_key: key, th
     return;
   }
   if (silent && shown.some(({ data }) => data.ringsUntil > Date.now())) return; // the ring has replaced the deleted text
-  const more = count > 1 ? ` (${count} new messages)` : '';
-  const by = thread ? `${from} replied in a thread: ` : from === title ? '' : `${from}: `;
-  const withoutText = count > 1 ? `${count} new messages` : call ? 'Missed call' : 'New message';
-  const body = text ? `${by}${text}${more}` : withoutText;
+  const body = bodyOf({ title, from, text, thread, count, call });
   const icon = await iconUrl();
   // A page has shown it, or the server repeats it, perhaps with another region's copy of the message.
   const isRepeat = shown.some(({ data }) => (event && data.event === event) || (key && data.key === key));
   const data = { conv, event, ...(key && { key }), ...(thread && { thread }) };
   const renotify = !isRepeat && !isBacklog && !silent;
   await display(title || 'Parley', { body, icon, tag: conv, renotify, ...(silent && { silent }), data });
+}
+
+/** @param {{title?: string, from?: string, text?: string, thread?: string, count: number, call?: string}} content */
+function bodyOf({ title, from, text, thread, count, call }) {
+  if (!text && count > 1) return plural(count, '{count} new message', '{count} new messages');
+  if (!text) return call ? t('Missed call') : t('New message');
+
+  const by = from === title ? '' : `${isolate(from)}: `;
+  const message = thread ? t('{name} replied in a thread: {text}', { name: from, text }) : by + text;
+  if (!(count > 1)) return message;
+  return plural(count, '{message} ({count} new message)', '{message} ({count} new messages)', { message });
+}
+
+// A service worker can't import shared/i18n.mjs, which explains these functions.
+
+const t = (english, values) => fill(catalog?.texts[english] || english, values);
+
+function plural(count, one, other, values) {
+  return fill(pluralForm(other, count) || (count === 1 ? one : other), { count, ...values });
+}
+
+function fromServer(english, id, values = {}) {
+  return fill(pluralForm(id, Number(values.count)) || catalog?.texts[id] || '', values) || english;
+}
+
+function pluralForm(key, count) {
+  if (!catalog) return '';
+  return catalog.texts[`${key}_${new Intl.PluralRules(catalog.language).select(count)}`] || catalog.texts[`${key}_other`];
+}
+
+function fill(text, values = {}) {
+  return text.replace(/\{(\w+)\}/g, (_, name) => isolate(values[name] ?? '', text));
+}
+
+function isolate(value, around = '') {
+  const mayReorder = typeof value === 'string' && /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u202e]/.test(value + around);
+  return mayReorder ? `\u2068${value}\u2069` : value;
 }
 
 /** @typedef {{user: string, key: string, secret: string}} Subscriber */
