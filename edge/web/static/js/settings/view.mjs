@@ -2,21 +2,33 @@
 
 import { allow, allowed } from '../views/alerts.mjs';
 import { h, Rows } from '../shared/dom.mjs';
-import { count, duration, regionClass } from '../shared/format.mjs';
+import { duration, regionClass } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { actionRow, toggle, twice } from '../dialogs/controls.mjs';
 import { shortcuts } from '../dialogs/shortcuts.mjs';
 import { download } from './download.mjs';
+import { languageAndTime } from './language.mjs';
 import { notifications } from './notifications.mjs';
 import { profile } from './profile.mjs';
 import { Tabs } from '../dialogs/tabs.mjs';
 
+/** @type {Record<string, string>} */
+const LABELS = {
+  Profile: t('Profile'),
+  Notifications: t('Notifications'),
+  Calls: t('Calls'),
+  Appearance: t('Appearance'),
+  Network: t('Network'),
+  Account: t('Account'),
+};
+
 // describePlace returns the name of another region, and the path to it unless that is direct.
 function describePlace({ name, unreachable, via }) {
-  if (unreachable) return `${name} (unreachable)`;
-  return via ? `${name} (via ${via})` : name;
+  if (unreachable) return t('{region} (unreachable)', { region: name });
+  return via ? t('{region} (via {detour})', { region: name, detour: via }) : name;
 }
 
 // me returns the dialog, and what draws it anew. onSignOut(everywhere) signs out, or throws the reason why not.
@@ -35,26 +47,26 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
     const { welcome, places, clock } = connection;
     const online = connection.state === 'online';
     rows.update([
-      ['Region', online ? welcome.region : 'Not connected', online && welcome.region],
-      ['Server', online && welcome.node],
-      ['Latency', online && clock.rtt !== null && duration(clock.rtt)],
-      ['Home region', welcome?.home, welcome?.home],
-      ['Other regions', places.others.map(describePlace).join(', ')],
-      ['Unsent', outbox.items.length > 0 && count(outbox.items.length, 'message')],
+      [t('Region'), online ? welcome.region : t('Not connected'), online && welcome.region],
+      [t('Server'), online && welcome.node],
+      [t('Latency'), online && clock.rtt !== null && duration(clock.rtt)],
+      [t('Home region'), welcome?.home, welcome?.home],
+      [t('Other regions'), places.others.map(describePlace).join(', ')],
+      [t('Unsent'), outbox.items.length > 0 && plural(outbox.items.length, '{count} message', '{count} messages')],
     ].filter(([, value]) => value));
   };
   update();
-  const looks = h('fieldset', { class: 'choice', onchange: (event) => settings.set('theme', event.target.value) }, h('legend', {}, 'Theme'),
-    ['system', 'light', 'dark'].map((name) => h('label', {},
-      h('input', { type: 'radio', name: 'theme', value: name, checked: settings.get('theme') === name }), name)));
+  const looks = h('fieldset', { class: 'choice', onchange: (event) => settings.set('theme', event.target.value) }, h('legend', {}, t('Theme')),
+    Object.entries({ system: t('System'), light: t('Light'), dark: t('Dark') }).map(([name, label]) => h('label', {},
+      h('input', { type: 'radio', name: 'theme', value: name, checked: settings.get('theme') === name }), label)));
   const layout = h('fieldset', { class: 'choice', onchange: (event) => settings.set('layout', event.target.value) },
-    h('legend', {}, 'Message layout'),
-    Object.entries({ compact: 'Compact', bubbles: 'Bubbles' }).map(([value, label]) => h('label', {},
+    h('legend', {}, t('Message layout')),
+    Object.entries({ compact: t('Compact'), bubbles: t('Bubbles') }).map(([value, label]) => h('label', {},
       h('input', { type: 'radio', name: 'layout', value, checked: settings.get('layout') === value }), label)));
-  const network = toggle('Network view', 'Show each message’s region and delivery time, and which regions are unreachable or rerouted.',
+  const network = toggle(t('Network view'), t('Show each message’s region and delivery time, and which regions are unreachable or rerouted.'),
     settings.get('view') === 'network', (on) => settings.set('view', on ? 'network' : 'calm'));
   const problem = h('p', { class: 'problem', role: 'alert' });
-  const notify = toggle('Notifications', 'Get notified about new messages in conversations you aren’t viewing.', settings.get('notify') === 'on' && allowed(), async (on, box) => {
+  const notify = toggle(t('Notifications'), t('Get notified about new messages in conversations you aren’t viewing.'), settings.get('notify') === 'on' && allowed(), async (on, box) => {
     problem.textContent = '';
     try {
       if (on) await allow(client);
@@ -67,42 +79,43 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
       problem.textContent = error.message;
     }
   });
-  const sound = toggle('Sound', 'Play a sound for new messages.', settings.get('sound') === 'on', (on) => settings.set('sound', on ? 'on' : 'off'));
-  const which = client.notify.settings ? notifications(client) : toggle('Mentions only', 'In rooms, get notified only when someone mentions you.', settings.get('alerts') === 'mentions', (on) => settings.set('alerts', on ? 'mentions' : 'all'));
+  const sound = toggle(t('Sound'), t('Play a sound for new messages.'), settings.get('sound') === 'on', (on) => settings.set('sound', on ? 'on' : 'off'));
+  const which = client.notify.settings ? notifications(client) : toggle(t('Mentions only'), t('In rooms, get notified only when someone mentions you.'), settings.get('alerts') === 'mentions', (on) => settings.set('alerts', on ? 'mentions' : 'all'));
   const refusal = h('p', { class: 'problem', role: 'alert' });
   const leave = (everywhere) => async () => {
     refusal.textContent = '';
     try {
       if (await onSignOut(everywhere) !== false) box.close();
     } catch (error) {
-      refusal.textContent = `You’re still signed in. ${error.message}`;
+      refusal.textContent = `${t('You’re still signed in.')} ${error.message}`;
     }
   };
   const unsent = outbox.items.length > 0;
   const signOutRow = (label, hint, onclick) => h('div', { class: 'action-row' },
     h('p', { class: 'hint' }, hint), h('button', { class: 'secondary', type: 'button', onclick }, label));
-  const offline = h('p', { class: 'hint' }, 'You can edit your profile when you’re back online.');
-  const box = sectioned('Settings', {
+  const offline = h('p', { class: 'hint' }, t('You can edit your profile when you’re back online.'));
+  const box = sectioned(t('Settings'), {
     Profile: client.profiles.isSupported && [connection.state === 'online' ? profile(client) : offline],
     Notifications: [notify, sound, problem, which],
     Calls: calls && [calls],
     Appearance: [
       looks,
       layout,
-      matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, 'Keyboard shortcuts'),
+      ...languageAndTime(),
+      matchMedia('(hover: hover)').matches && h('button', { class: 'link', type: 'button', onclick: shortcuts }, t('Keyboard shortcuts')),
     ],
     Network: settings.hasRegions() && [network, facts],
     Account: [
-      onAccount && actionRow('Manage sign-in', 'Your password, passkeys and devices.', onAccount),
-      client.encrypted.isAvailable && actionRow('Manage encryption', 'The devices that can read your encrypted conversations.',
+      onAccount && actionRow(t('Manage sign-in'), t('Your password, passkeys and devices.'), onAccount),
+      client.encrypted.isAvailable && actionRow(t('Manage encryption'), t('The devices that can read your encrypted conversations.'),
         async () => (await client.encrypted.load()).screens.manage()),
-      actionRow('Review access', 'Your bots, and what else can reach your account.', onReview),
-      actionRow('Download my data', 'Get a ZIP file of your messages and files.',
+      actionRow(t('Review access'), t('Your bots, and what else can reach your account.'), onReview),
+      actionRow(t('Download my data'), t('Get a ZIP file of your messages and files.'),
         () => download('/v1/export', `parley-${client.me}.zip`, token)),
       unsent
-        ? signOutRow('Sign out', 'If you sign out, your unsent messages will be lost.', twice(leave(false)))
-        : signOutRow('Sign out', 'Sign out in this browser.', leave(false)),
-      signOutRow('Sign out everywhere', 'Sign out on all of your devices, and suspend your bots.', twice(leave(true))),
+        ? signOutRow(t('Sign out'), t('If you sign out, your unsent messages will be lost.'), twice(leave(false)))
+        : signOutRow(t('Sign out'), t('Sign out in this browser.'), leave(false)),
+      signOutRow(t('Sign out everywhere'), t('Sign out on all of your devices, and suspend your bots.'), twice(leave(true))),
       refusal,
     ],
   });
@@ -112,12 +125,12 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
 /**
  * Shows a dialog with a tab for each section.
  * @param {string} title
- * @param {Record<string, false | (HTMLElement | false)[]>} sections their contents by label, or false to leave one out
+ * @param {Record<string, false | (HTMLElement | false)[]>} sections their contents by English label, or false to leave one out
  */
 function sectioned(title, sections) {
   const labels = Object.keys(sections).filter((label) => sections[label]);
   const show = (/** @type {string} */ label) => tabs.show(label, h('div', {}, sections[label]));
-  const tabs = new Tabs('settings', labels.map((label) => ({ id: label, label })), show);
+  const tabs = new Tabs('settings', labels.map((label) => ({ id: label, label: LABELS[label] })), show);
   show(labels[0]);
   const box = dialog(title, tabs.list, tabs.panel);
   box.classList.add('settings');
