@@ -2,6 +2,7 @@
 
 import { h, isVisible, setText } from '../shared/dom.mjs';
 import { duration, stopwatch } from '../shared/format.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { isControl } from '../views/view_keys.mjs';
 import { choiceOf } from './devices.mjs';
 import { callIcon, control, portrait } from './parts.mjs';
@@ -14,12 +15,12 @@ const TICK = 500; // ms between updates of the duration and the route
 
 /** @type {Record<string, string>} */
 const STATES = {
-  starting: 'Starting…',
-  calling: 'Calling…',
-  ringing: 'Ringing…',
-  connecting: 'Connecting…',
-  connected: 'Connected',
-  reconnecting: 'Reconnecting…',
+  starting: t('Starting…'),
+  calling: t('Calling…'),
+  ringing: t('Ringing…'),
+  connecting: t('Connecting…'),
+  connected: t('Connected'),
+  reconnecting: t('Reconnecting…'),
 };
 
 export class ActiveView {
@@ -41,8 +42,8 @@ export class ActiveView {
   #name = h('bdi', {});
   #status = h('span', {});
   #route = h('span', { class: 'net' });
-  #muted = h('span', { class: 'call-note' }, callIcon('microphoneOff'), 'Muted');
-  #sharing = h('span', { class: 'call-note' }, callIcon('screen'), 'You’re sharing your screen');
+  #muted = h('span', { class: 'call-note' }, callIcon('microphoneOff'), tAs('microphone', 'Muted'));
+  #sharing = h('span', { class: 'call-note' }, callIcon('screen'), t('You’re sharing your screen'));
   #announcement = h('p', { class: 'sr', role: 'status' });
   #mute = control(() => this.#call.mute(!this.#call.isMuted));
   #camera = control(() => this.#call.turn('camera', !this.#call.devices.isOn('camera')));
@@ -61,8 +62,8 @@ export class ActiveView {
     this.#call = call;
     this.#portrait = portrait(client, call.user);
     const [settings, end] = [control(on.settings, 'options'), control(() => call.hangUp(), 'end')];
-    settings.show('sliders', 'Call settings');
-    end.show('hangUp', 'End call');
+    settings.show('sliders', t('Call settings'));
+    end.show('hangUp', t('End call'));
     const open = () => {
       this.expand(false);
       on.open();
@@ -71,7 +72,7 @@ export class ActiveView {
       h('div', { class: 'call-stage', onclick: () => this.expand(true) },
         this.#portrait.el, this.#main, h('div', { class: 'call-tiles' }, this.#beside, this.#self)),
       h('div', { class: 'call-about' },
-        h('button', { class: 'call-name', type: 'button', title: 'Open conversation', onclick: open }, this.#name),
+        h('button', { class: 'call-name', type: 'button', title: t('Open conversation'), onclick: open }, this.#name),
         h('p', { class: 'call-status' }, this.#status, this.#route, this.#muted, this.#sharing)),
       h('div', { class: 'call-controls' }, [this.#mute, this.#camera, this.#screen, settings, this.#size, end]
         .map(({ el }) => el)),
@@ -114,14 +115,17 @@ export class ActiveView {
   update() {
     const { state, user, devices: { tracks }, remote, remoteOn, isMuted } = this.#call;
     const name = this.#client.profiles.name(user, this.#call.c.id);
-    this.#el.ariaLabel = `Call with ${name}`;
+    this.#el.ariaLabel = t('Call with {name}', { name });
     this.#portrait.update();
     setText(this.#name, name);
     setText(this.#status, state === 'connected' ? stopwatch(this.#call.seconds) : STATES[state] ?? '');
-    const news = [!remoteOn.microphone && `${name} is muted.`, remoteOn.screen && `${name} is sharing their screen.`];
+    const news = [
+      !remoteOn.microphone && t('{name} is muted.', { name }),
+      remoteOn.screen && t('{name} is sharing their screen.', { name }),
+    ];
     setText(this.#announcement, [STATES[state], ...news].filter(Boolean).join(' '));
     this.#muted.hidden = remoteOn.microphone;
-    this.#muted.title = `${name} is muted`;
+    this.#muted.title = t('{name} is muted', { name });
     this.#sharing.hidden = !tracks.screen;
 
     const [camera, screen] = [remoteOn.camera ? remote.camera : undefined, remoteOn.screen ? remote.screen : undefined];
@@ -131,11 +135,13 @@ export class ActiveView {
     show(this.#self, tracks.camera);
     this.#el.classList.toggle('has-video', Boolean(screen ?? camera));
 
-    this.#mute.show(isMuted ? 'microphoneOff' : 'microphone', isMuted ? 'Unmute' : 'Mute microphone', isMuted);
-    if (tracks.camera) this.#camera.show('video', 'Turn off camera', true);
-    else this.#camera.show('videoOff', 'Turn on camera');
-    this.#screen.show('screen', tracks.screen ? 'Stop sharing' : 'Share screen', Boolean(tracks.screen));
-    this.#size.show(this.#isExpanded ? 'minimize' : 'expand', this.#isExpanded ? 'Minimize call' : 'Expand call');
+    this.#mute.show(isMuted ? 'microphoneOff' : 'microphone',
+      isMuted ? tAs('microphone', 'Unmute') : t('Mute microphone'), isMuted);
+    if (tracks.camera) this.#camera.show('video', t('Turn off camera'), true);
+    else this.#camera.show('videoOff', t('Turn on camera'));
+    this.#screen.show('screen', tracks.screen ? t('Stop sharing') : t('Share screen'), Boolean(tracks.screen));
+    this.#size.show(this.#isExpanded ? 'minimize' : 'expand',
+      this.#isExpanded ? t('Minimize call') : t('Expand call'));
     this.#ringBack(state === 'calling' || state === 'ringing');
   }
 
@@ -160,7 +166,7 @@ export class ActiveView {
   async #tick() {
     this.update();
     const route = isVisible(this.#route) && await this.#call.peer?.route();
-    setText(this.#route, route ? `${route.isRelayed ? 'Relayed' : 'Direct'}, ${duration(route.rtt)}` : '');
+    setText(this.#route, route ? describeRoute(route) : '');
   }
 
   /** @param {KeyboardEvent} event */
@@ -172,6 +178,12 @@ export class ActiveView {
     } else return;
     event.preventDefault();
   }
+}
+
+/** @param {{isRelayed: boolean, rtt: number}} route */
+function describeRoute({ isRelayed, rtt }) {
+  const latency = duration(rtt);
+  return isRelayed ? t('Relayed, {latency}', { latency }) : t('Direct, {latency}', { latency });
 }
 
 /**

@@ -3,6 +3,7 @@
 import { iceConfig } from '../peer/ice.mjs';
 import { invitationsOf } from '../peer/invitations.mjs';
 import { Peer } from '../peer/peer.mjs';
+import { t } from '../shared/i18n.mjs';
 import { peerOf } from '../state/calls.mjs';
 import { Devices, SOURCES } from './devices.mjs';
 import { record } from './record.mjs';
@@ -164,7 +165,7 @@ export class Call {
 
   /** @param {Source} source */
   #onLost(source) {
-    if (source === 'camera') this.#client.on.notice('Your camera was disconnected.');
+    if (source === 'camera') this.#client.on.notice(t('Your camera was disconnected.'));
     this.turn(source, source === 'microphone'); // another microphone takes over
   }
 

@@ -1,5 +1,7 @@
 // What this device sends in a call: its microphone, camera and screen.
 
+import { t } from '../shared/i18n.mjs';
+
 /** @import { Store } from '../state/store.mjs' */
 
 /** @typedef {'microphone' | 'camera' | 'screen'} Source */
@@ -10,6 +12,23 @@ export const SOURCES = ['microphone', 'camera', 'screen'];
 const CONSTRAINTS = {
   microphone: { echoCancellation: true, noiseSuppression: true, autoGainControl: true },
   camera: { width: 1280, height: 720, facingMode: 'user' },
+};
+
+const PROBLEMS = {
+  microphone: {
+    deniedBySystem: t('Parley can’t access your microphone. '
+      + 'Allow it for your browser in your system settings, and try again.'),
+    denied: t('Parley can’t access your microphone. Allow it for this site in your browser settings, and try again.'),
+    missing: t('No microphone was found. Connect one and try again.'),
+    busy: t('Couldn’t start your microphone. Close other apps that use it, and try again.'),
+  },
+  camera: {
+    deniedBySystem: t('Parley can’t access your camera. '
+      + 'Allow it for your browser in your system settings, and try again.'),
+    denied: t('Parley can’t access your camera. Allow it for this site in your browser settings, and try again.'),
+    missing: t('No camera was found. Connect one and try again.'),
+    busy: t('Couldn’t start your camera. Close other apps that use it, and try again.'),
+  },
 };
 
 /**
@@ -57,7 +76,7 @@ export class Devices {
    */
   async start(source) {
     this.stop(source); // a phone can't open two cameras
-    if (!this.#media) throw new Error('Calls need a secure connection. Open Parley over HTTPS.');
+    if (!this.#media) throw new Error(t('Calls need a secure connection. Open Parley over HTTPS.'));
     const request = {};
     this.#wanted[source] = request;
     let track;
@@ -121,12 +140,9 @@ function explain(source, error) {
   const isBySystem = /system/i.test(error.message);
   if (source === 'screen') {
     if (isDenied && !isBySystem) return '';
-    return 'Couldn’t share your screen. Allow screen recording for your browser in your system settings.';
+    return t('Couldn’t share your screen. Allow screen recording for your browser in your system settings.');
   }
-  if (isDenied) {
-    const where = isBySystem ? 'for your browser in your system settings' : 'for this site in your browser settings';
-    return `Parley can’t access your ${source}. Allow it ${where}, and try again.`;
-  }
-  if (isMissing(error)) return `No ${source} was found. Connect one and try again.`;
-  return `Couldn’t start your ${source}. Close other apps that use it, and try again.`;
+  const problems = PROBLEMS[source];
+  if (isDenied) return isBySystem ? problems.deniedBySystem : problems.denied;
+  return isMissing(error) ? problems.missing : problems.busy;
 }

@@ -1,6 +1,7 @@
 // An incoming call: its dialog, its ringtone and its notification.
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { listShown } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
@@ -34,7 +35,7 @@ export class IncomingView {
     this.#client = client;
     this.#call = call;
     this.#portrait = portrait(client, call.user);
-    const what = `Incoming ${call.isVideo ? 'video' : 'voice'} call`;
+    const what = call.isVideo ? t('Incoming video call') : t('Incoming voice call');
     const ignore = () => call.invitation?.dismiss();
     this.#el = h('dialog', { class: 'incoming', role: 'alertdialog', 'aria-labelledby': 'call-kind caller' },
       this.#portrait.el,
@@ -42,11 +43,11 @@ export class IncomingView {
       h('p', { id: 'call-kind', class: 'hint' }, what),
       this.#problem,
       h('div', { class: 'answers' },
-        answer('hangUp', 'Decline', 'end', () => call.hangUp()),
-        call.isVideo && answer('videoOff', 'Audio only', '', () => call.join(false)),
-        answer(call.isVideo ? 'video' : 'phone', 'Accept', 'accept', () => call.join(call.isVideo))),
-      h('button', { class: 'link', type: 'button', onclick: () => this.#block() }, 'Block caller'),
-      iconButton('close', 'Ignore', ignore));
+        answer('hangUp', tAs('call', 'Decline'), 'end', () => call.hangUp()),
+        call.isVideo && answer('videoOff', t('Audio only'), '', () => call.join(false)),
+        answer(call.isVideo ? 'video' : 'phone', tAs('call', 'Accept'), 'accept', () => call.join(call.isVideo))),
+      h('button', { class: 'link', type: 'button', onclick: () => this.#block() }, t('Block caller')),
+      iconButton('close', t('Ignore'), ignore));
     this.#el.setAttribute('aria-describedby', 'call-problem');
     this.#el.addEventListener('close', () => {
       if (this.#el.isConnected) ignore(); // by Escape
@@ -81,9 +82,9 @@ export class IncomingView {
     this.#call.hangUp();
     try {
       await client.block(this.#call.c, true);
-      client.on.notice(`You blocked ${name}. You can unblock them in the conversation’s details.`);
+      client.on.notice(t('You blocked {name}. You can unblock them in the conversation’s details.', { name }));
     } catch (failure) {
-      client.on.notice(`Couldn’t block ${name}. ${/** @type {Error} */ (failure).message}`);
+      client.on.notice(`${t('Couldn’t block {name}.', { name })} ${/** @type {Error} */ (failure).message}`);
     }
   }
 

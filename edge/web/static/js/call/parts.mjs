@@ -31,8 +31,11 @@ export const callIcon = (name) => icon(name, ICONS[name]);
 export function control(onclick, className = '') {
   /** @type {HTMLElement} */
   const el = h('button', { class: `call-control ${className}`, type: 'button', onclick });
+  let drawn = '';
   const show = (/** @type {string} */ symbol, /** @type {string} */ label, isLit = false) => {
-    if (el.title === label) return;
+    const sign = JSON.stringify([symbol, label, isLit]);
+    if (sign === drawn) return;
+    drawn = sign;
     el.title = el.ariaLabel = label;
     el.classList.toggle('lit', isLit);
     el.replaceChildren(callIcon(symbol));

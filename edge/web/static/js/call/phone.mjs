@@ -1,6 +1,7 @@
 // The one call that a page can have at a time.
 
 import { invitationsOf } from '../peer/invitations.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Call, PURPOSE } from './call.mjs';
 
 /** @import { Invitation } from '../peer/invitation.mjs' */
@@ -42,8 +43,9 @@ export class Phone {
    * @param {boolean} isVideo
    */
   dial(c, isVideo) {
-    if (this.call && this.call.c !== c) this.#client.on.notice('You’re already in a call. End it to start another.');
-    else (this.call ?? this.#create(c, isVideo)).join(isVideo);
+    if (this.call && this.call.c !== c) {
+      this.#client.on.notice(t('You’re already in a call. End it to start another.'));
+    } else (this.call ?? this.#create(c, isVideo)).join(isVideo);
   }
 
   /** @param {Invitation} invitation */
@@ -99,16 +101,18 @@ export function outcomeOf({ invitation, problem, wasConnected }, name) {
   if (reason === 'refused') return { text: invitation.problem, isFailure: true };
   if (reason === 'failed') {
     const text = wasConnected
-      ? 'The connection was lost. Check your network and call again.'
-      : `Couldn’t connect to ${name}. A firewall may be blocking calls. `
-        + 'Try another network, or contact your administrator.';
+      ? t('The connection was lost. Check your network and call again.')
+      : t('Couldn’t connect to {name}. A firewall may be blocking calls. '
+        + 'Try another network, or contact your administrator.', { name });
     return { text, isFailure: true };
   }
-  if (reason === 'hangup') return { text: 'Call ended.' };
-  if (reason === 'elsewhere') return { text: 'This call was answered on another device.' };
+  if (reason === 'hangup') return { text: t('Call ended.') };
+  if (reason === 'elsewhere') return { text: t('This call was answered on another device.') };
   if (reason === 'unanswered' && isOutgoing) {
-    return { text: isDelivered ? `${name} didn’t answer.` : `${name} isn’t available. They’ll see that you called.` };
+    if (isDelivered) return { text: t('{name} didn’t answer.', { name }) };
+    return { text: t('{name} isn’t available. They’ll see that you called.', { name }) };
   }
   if (!isOutgoing || isEndedHere) return { text: '' };
-  return { text: reason === 'busy' ? `${name} is on another call.` : `${name} declined the call.` };
+  if (reason === 'busy') return { text: t('{name} is on another call.', { name }) };
+  return { text: t('{name} declined the call.', { name }) };
 }

@@ -2,6 +2,7 @@
 
 import { ALWAYS_RELAY } from '../peer/ice.mjs';
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { select, toggle } from '../dialogs/controls.mjs';
 import { choiceOf } from './devices.mjs';
 
@@ -14,9 +15,9 @@ export const NO_RINGTONE = 'no_ringtone';
 
 /** @type {{kind: Kind, label: string, type: MediaDeviceKind}[]} */
 const KINDS = [
-  { kind: 'microphone', label: 'Microphone', type: 'audioinput' },
-  { kind: 'speaker', label: 'Speaker', type: 'audiooutput' },
-  { kind: 'camera', label: 'Camera', type: 'videoinput' },
+  { kind: 'microphone', label: t('Microphone'), type: 'audioinput' },
+  { kind: 'speaker', label: t('Speaker'), type: 'audiooutput' },
+  { kind: 'camera', label: t('Camera'), type: 'videoinput' },
 ];
 
 /**
@@ -34,14 +35,15 @@ export function settingsForm(store, onChosen) {
     });
     return { kind, type, input, el };
   });
-  const hint = h('p', { class: 'hint', hidden: true }, 'Your devices are listed once you’ve allowed them in a call.');
+  const hint = h('p', { class: 'hint', hidden: true },
+    t('Your devices are listed once you’ve allowed them in a call.'));
   const el = h('div', { class: 'call-settings' },
     fields.map((field) => field.el),
     hint,
-    toggle('Ringtone', 'Play a sound for incoming calls.', !store.get(NO_RINGTONE),
+    toggle(t('Ringtone'), t('Play a sound for incoming calls.'), !store.get(NO_RINGTONE),
       (/** @type {boolean} */ on) => store.set(NO_RINGTONE, on ? null : true)),
-    toggle('Always relay calls', 'Hide your IP address from the other person, starting with your next call. '
-      + 'This can reduce call quality.', Boolean(store.get(ALWAYS_RELAY)),
+    toggle(t('Always relay calls'), t('Hide your IP address from the other person, starting with your next call. '
+      + 'This can reduce call quality.'), Boolean(store.get(ALWAYS_RELAY)),
     (/** @type {boolean} */ on) => store.set(ALWAYS_RELAY, on || null)));
 
   const list = async () => {
@@ -50,7 +52,7 @@ export function settingsForm(store, onChosen) {
     hint.hidden = all.every(({ label }) => label);
     for (const { kind, type, input } of fields) {
       const chosen = store.get(choiceOf(kind));
-      input.replaceChildren(new Option('System default', ''), ...named.filter((device) => device.kind === type)
+      input.replaceChildren(new Option(t('System default'), ''), ...named.filter((device) => device.kind === type)
         .map(({ label, deviceId }) => new Option(label, deviceId, false, deviceId === chosen)));
     }
   };

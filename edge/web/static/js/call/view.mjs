@@ -2,6 +2,7 @@
 
 import { invitationsOf } from '../peer/invitations.mjs';
 import { h, loadStyles } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { ActiveView } from './active.mjs';
 import { IncomingView } from './incoming.mjs';
@@ -89,7 +90,7 @@ export class CallView {
     this.#toast?.remove();
     this.#failure?.close();
     const open = () => this.#open(call.c.id);
-    const settings = () => dialog('Call settings', this.settings());
+    const settings = () => dialog(t('Call settings'), this.settings());
     this.#shown = isIncoming
       ? new IncomingView(this.#client, call)
       : new ActiveView(this.#client, call, { open, settings });
@@ -105,8 +106,8 @@ export class CallView {
       this.#toast = this.#client.on.notice(text);
       return;
     }
-    const box = dialog('Call failed', h('p', { id: 'call-failure' }, text),
-      h('button', { class: 'primary', type: 'button', autofocus: true, onclick: () => box.close() }, 'OK'));
+    const box = dialog(t('Call failed'), h('p', { id: 'call-failure' }, text),
+      h('button', { class: 'primary', type: 'button', autofocus: true, onclick: () => box.close() }, t('OK')));
     box.setAttribute('aria-describedby', 'call-failure');
     this.#failure = box;
   }

@@ -1,6 +1,7 @@
 // What the page knows about calls before their modules are downloaded: who can be called, and how calls are listed.
 
 import { stopwatch } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
@@ -31,12 +32,18 @@ export const isCall = ({ kind }) => kind.startsWith('call_');
 export function describeCall({ kind, from, text = '' }, me, wasAnswered = false) {
   const [media, seconds] = text.split(' ');
   if (!media) return '';
-  const name = media === 'video' ? 'Video call' : 'Voice call';
-  if (kind === 'call_missed') return `${from === me ? 'Unanswered' : 'Missed'} ${name.toLowerCase()}`;
-  if (kind === 'call_declined') return `Declined ${name.toLowerCase()}`;
-  if (kind === 'call_ended' && seconds) return `${name}, ${stopwatch(Number(seconds))}`;
-  if (kind === 'call_ended') return wasAnswered ? `${name} didn’t connect` : '';
-  return `${from === me ? 'Outgoing' : 'Incoming'} ${name.toLowerCase()}`;
+  const isVideo = media === 'video';
+  if (kind === 'call_missed' && from === me) return isVideo ? t('Unanswered video call') : t('Unanswered voice call');
+  if (kind === 'call_missed') return isVideo ? t('Missed video call') : t('Missed voice call');
+  if (kind === 'call_declined') return isVideo ? t('Declined video call') : t('Declined voice call');
+  if (kind === 'call_ended' && seconds) {
+    const duration = stopwatch(Number(seconds));
+    return isVideo ? t('Video call, {duration}', { duration }) : t('Voice call, {duration}', { duration });
+  }
+  if (kind === 'call_ended' && !wasAnswered) return '';
+  if (kind === 'call_ended') return isVideo ? t('Video call didn’t connect') : t('Voice call didn’t connect');
+  if (from === me) return isVideo ? t('Outgoing video call') : t('Outgoing voice call');
+  return isVideo ? t('Incoming video call') : t('Incoming voice call');
 }
 
 /**

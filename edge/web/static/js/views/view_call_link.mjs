@@ -1,6 +1,7 @@
 // The call buttons of a conversation. They download the rest of calls, and so does the first signal.
 
 import { h, iconButton } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
 import { peerOf } from '../state/calls.mjs';
 
@@ -23,9 +24,9 @@ export class CallLink {
   /** @type {View | null} */
   #view = null;
   el = h('div', { class: 'call-buttons', hidden: true },
-    iconButton('phone', 'Start voice call', () => this.dial(false)),
-    iconButton('video', 'Start video call', () => this.dial(true)),
-    iconButton('exchange', 'Connect directly', () => this.#client.on.connect(), { class: 'connect' }));
+    iconButton('phone', t('Start voice call'), () => this.dial(false)),
+    iconButton('video', t('Start video call'), () => this.dial(true)),
+    iconButton('exchange', t('Connect directly'), () => this.#client.on.connect(), { class: 'connect' }));
 
   /**
    * @param {Client} client
