@@ -2,6 +2,7 @@
 // which the browser downloads them. The page never opens one.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { uuid } from '../shared/random.mjs';
 
 /** @import { Sink } from './transfer.mjs' */
@@ -17,14 +18,18 @@ const SLOW_DISK = 5000; // bytes per ms, by which that time grows
  */
 export async function openSink(name) {
   const { showSaveFilePicker: pick, FileSystemFileHandle: Handle } = /** @type {any} */ (window);
-  if (!window.isSecureContext) throw new Error('Receiving files needs a secure connection. Open Parley over HTTPS.');
-  if (!Handle?.prototype.createWritable) throw new Error('This browser can’t receive files. Update it, or try another one.');
+  if (!window.isSecureContext) throw new Error(t('Receiving files needs a secure connection. Open Parley over HTTPS.'));
+  if (!Handle?.prototype.createWritable) {
+    throw new Error(t('This browser can’t receive files. Update it, or try another one.'));
+  }
   try {
     return await (pick ? pickedSink(await pick({ suggestedName: name, startIn: 'downloads' })) : privateSink(name));
   } catch (/** @type {any} */ error) {
     if (error.name === 'AbortError') return null;
-    const advice = pick ? 'Choose another folder.' : 'Free up some space, or use a window that isn’t private.';
-    throw new Error(`Couldn’t save this file. ${advice}`, { cause: error });
+    const sentence = pick
+      ? t('Couldn’t save this file. Choose another folder.')
+      : t('Couldn’t save this file. Free up some space, or use a window that isn’t private.');
+    throw new Error(sentence, { cause: error });
   }
 }
 

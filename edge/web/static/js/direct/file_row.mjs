@@ -1,6 +1,7 @@
 // The row of one file in a direct connection's panel.
 
 import { h, icon, iconButton, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Incoming } from './transfer.mjs';
 import { describeTransfer } from './words.mjs';
 
@@ -21,20 +22,24 @@ export class FileRow {
   constructor(transfer, on) {
     const { name } = transfer;
     const incoming = transfer instanceof Incoming ? transfer : null;
-    /** @type {(label: string, className: string, onclick: () => unknown) => HTMLElement} */
-    const button = (label, className, onclick) => (
-      h('button', { class: className, type: 'button', 'aria-label': `${label} ${name}`, onclick }, label));
+    /** @type {(text: string, label: string, className: string, onclick: () => unknown) => HTMLElement} */
+    const button = (text, label, className, onclick) => (
+      h('button', { class: className, type: 'button', 'aria-label': label, onclick }, text));
     this.#transfer = transfer;
     this.#progress = h('progress', { 'aria-label': name });
     this.#buttons = {
-      decline: button('Decline', 'secondary', () => transfer.cancel('declined')),
-      accept: button('Accept', 'primary', () => incoming && on.accept(incoming)),
-      cancel: button('Cancel', 'secondary', () => transfer.cancel('canceled')),
-      download: button('Download', 'secondary', () => incoming?.sink?.download?.()),
-      forget: iconButton('close', `Clear ${name}`, on.forget),
+      decline: button(t('Decline'), t('Decline {file}', { file: name }), 'secondary',
+        () => transfer.cancel('declined')),
+      accept: button(t('Accept'), t('Accept {file}', { file: name }), 'primary',
+        () => incoming && on.accept(incoming)),
+      cancel: button(t('Cancel'), t('Cancel {file}', { file: name }), 'secondary',
+        () => transfer.cancel('canceled')),
+      download: button(t('Download'), t('Download {file}', { file: name }), 'secondary',
+        () => incoming?.sink?.download?.()),
+      forget: iconButton('close', t('Clear {file}', { file: name }), on.forget),
     };
     this.el = h('li', { tabindex: -1 }, icon(incoming ? 'down' : 'up'),
-      h('div', { class: 'link-text' }, h('bdi', { dir: 'ltr' }, name), this.#status, this.#progress),
+      h('div', { class: 'link-text' }, h('bdi', { dir: 'ltr', lang: '' }, name), this.#status, this.#progress),
       h('div', { class: 'link-buttons' }, Object.values(this.#buttons)));
   }
 

@@ -2,6 +2,7 @@
 
 import { h, icon, iconButton, setText } from '../shared/dom.mjs';
 import { duration } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { peerOf } from '../state/calls.mjs';
 import { openSink } from './disk.mjs';
 import { FileRow } from './file_row.mjs';
@@ -15,10 +16,10 @@ import { describeLink, describeTransfer } from './words.mjs';
 export class Panel {
   #client;
   #title = h('strong', {});
-  #rtt = h('span', { class: 'meta net', title: 'Round trip' });
+  #rtt = h('span', { class: 'meta net', title: t('Round trip') });
   #hint = h('p', { class: 'hint' });
   #problem = h('p', { class: 'problem', role: 'alert' });
-  #list = h('ul', { class: 'link-files', 'aria-label': 'Files' });
+  #list = h('ul', { class: 'link-files', 'aria-label': t('Files') });
   #spoken = h('p', { class: 'sr', role: 'status' });
   #buttons;
   /** @type {Map<Incoming | Outgoing, {row: FileRow, state: string}>} */
@@ -46,15 +47,15 @@ export class Panel {
     /** @type {(label: string, className: string, onclick: () => unknown) => HTMLElement} */
     const button = (label, className, onclick) => h('button', { class: className, type: 'button', onclick }, label);
     this.#buttons = {
-      decline: button('Decline', 'secondary', () => link.end()),
-      accept: button('Accept', 'primary', () => link.join()),
-      cancel: button('Cancel', 'secondary', () => link.end()),
-      disconnect: button('Disconnect', 'secondary', () => link.end()),
-      send: button('Send files', 'primary', () => picker.click()),
-      again: button('Connect again', 'secondary', () => links.connect(link.c)),
-      close: iconButton('close', 'Close direct connection', () => links.remove(link)),
+      decline: button(t('Decline'), 'secondary', () => link.end()),
+      accept: button(t('Accept'), 'primary', () => link.join()),
+      cancel: button(t('Cancel'), 'secondary', () => link.end()),
+      disconnect: button(t('Disconnect'), 'secondary', () => link.end()),
+      send: button(t('Send files'), 'primary', () => picker.click()),
+      again: button(t('Connect again'), 'secondary', () => links.connect(link.c)),
+      close: iconButton('close', t('Close direct connection'), () => links.remove(link)),
     };
-    this.el = h('section', { class: 'link-panel', 'aria-label': 'Direct connection', tabindex: -1 },
+    this.el = h('section', { class: 'link-panel', 'aria-label': t('Direct connection'), tabindex: -1 },
       h('div', { class: 'link-head' }, icon('exchange'),
         h('div', { class: 'link-text' }, h('p', {}, this.#title, ' ', this.#rtt), this.#hint, this.#problem),
         h('div', { class: 'link-buttons' }, Object.values(this.#buttons))),
@@ -99,7 +100,9 @@ export class Panel {
       };
       this.#rows.set(transfer, { row, state: transfer.state });
       row.update(name);
-      if (state !== transfer.state) this.#say(`${transfer.name}: ${describeTransfer(transfer, name)}`);
+      if (state !== transfer.state) {
+        this.#say(t('{file}: {status}', { file: transfer.name, status: describeTransfer(transfer, name) }));
+      }
       if (state) continue;
       this.#list.append(row.el);
       this.#list.hidden = false;

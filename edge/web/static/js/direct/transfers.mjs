@@ -1,5 +1,6 @@
 // The files of a conversation's direct connection, in both directions.
 
+import { plural } from '../shared/i18n.mjs';
 import { safeName } from './names.mjs';
 import { Incoming, Outgoing } from './transfer.mjs';
 
@@ -41,7 +42,8 @@ export class Transfers {
    */
   offer(files) {
     if (this.#countOpen(Outgoing) + files.length > MAX_OPEN) {
-      throw new Error(`You can send up to ${MAX_OPEN} files at a time.`);
+      throw new Error(plural(MAX_OPEN,
+        'You can send up to {count} file at a time.', 'You can send up to {count} files at a time.'));
     }
     for (const file of files) {
       this.#add(new Outgoing(this.#settingOf(this.#nextId), file));

@@ -1,6 +1,7 @@
 // Direct connections in the page. The open conversation shows its panel, and the others ask for attention in a toast.
 
 import { h, iconButton, isVisible, loadStyles } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import * as settings from '../state/settings.mjs';
 import { allowed, notify } from '../views/alerts.mjs';
 import { isLooking } from '../views/attention.mjs';
@@ -126,9 +127,9 @@ export class DirectView {
   #toast(c, text) {
     const view = () => this.#open(c.id);
     /** @type {HTMLElement} */
-    const el = h('div', { class: 'toast link-toast', dir: 'auto' }, text,
-      h('button', { class: 'link', type: 'button', onclick: view }, 'View'),
-      iconButton('close', 'Dismiss', () => el.remove()));
+    const el = h('div', { class: 'toast link-toast' }, text,
+      h('button', { class: 'link', type: 'button', onclick: view }, t('View')),
+      iconButton('close', t('Dismiss'), () => el.remove()));
     document.getElementById('notices')?.append(el);
     return el;
   }
