@@ -75,7 +75,7 @@ function askAboutLink() {
   const token = linked;
   const current = tokens.get();
   const forget = () => { if (linked === token) linked = null; };
-  const form = question(token, current && (userOf(current) || 'another user'), () => accept(token), () => {
+  const form = question(token, current && (userOf(current) || true), () => accept(token), () => {
     forget();
     if (!current) enter();
   });

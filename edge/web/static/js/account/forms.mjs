@@ -1,6 +1,7 @@
 // The parts of forms for credentials. Their names and autocomplete tokens are what password managers look for.
 
 import { h } from '../shared/dom.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { AccountError, call } from '../state/accounts.mjs';
 import { form } from '../views/view_dialog.mjs';
 import { field } from '../dialogs/controls.mjs';
@@ -16,6 +17,15 @@ import { canUsePasskeys, createPasskey, discardPasskey } from './passkeys.mjs';
  */
 
 /** @typedef {{input: HTMLInputElement, el: HTMLElement}} Field */
+
+/** What screen readers call the button that reveals a password, by the kind of password. */
+const REVEAL_LABELS = {
+  plain: { show: t('Show password'), hide: t('Hide password') },
+  current: { show: t('Show current password'), hide: t('Hide current password') },
+  new: { show: t('Show new password'), hide: t('Hide new password') },
+};
+
+/** @typedef {keyof typeof REVEAL_LABELS} PasswordKind */
 
 /**
  * Returns a form that focuses the field that the server rejects, and shows the reason below it.
@@ -61,7 +71,8 @@ export const button = (label, onclick, style = 'link') => h('button', { class: s
  */
 export function usernameField(label, props = {}, hint = '') {
   return field(label, hint, {
-    name: 'username', autocomplete: 'username', autocorrect: 'off', required: true, 'data-field': 'user', ...props,
+    name: 'username', autocomplete: 'username', autocorrect: 'off', required: true, 'data-field': 'user', dir: 'ltr',
+    ...props,
   });
 }
 
@@ -78,18 +89,19 @@ export const knownUsername = (user) =>
  * @param {string} label
  * @param {object} [props]
  * @param {string} [hint]
+ * @param {PasswordKind} [kind]
  * @returns {Field}
  */
-export function passwordField(label, props = {}, hint = '') {
+export function passwordField(label, props = {}, hint = '', kind = 'plain') {
   const { input, el } = field(label, hint, {
     type: 'password', name: 'password', autocomplete: 'current-password', required: true, 'data-field': 'password',
-    ...props,
+    dir: 'ltr', ...props,
   });
   const reveal = button('', () => show(input.type === 'password'), 'reveal');
   const show = (/** @type {boolean} */ isShown) => {
     input.type = isShown ? 'text' : 'password';
-    reveal.textContent = isShown ? 'Hide' : 'Show';
-    reveal.ariaLabel = `${reveal.textContent} ${label.toLowerCase()}`;
+    reveal.textContent = isShown ? t('Hide') : t('Show');
+    reveal.ariaLabel = REVEAL_LABELS[kind][isShown ? 'hide' : 'show'];
   };
   show(false);
   // Browsers would remember the value of a text field as an ordinary suggestion.
@@ -101,21 +113,25 @@ export function passwordField(label, props = {}, hint = '') {
 /**
  * @param {string} label
  * @param {Methods} methods
+ * @param {PasswordKind} [kind]
  * @returns {Field}
  */
-export function newPasswordField(label, { min_password: min }) {
+export function newPasswordField(label, { min_password: min }, kind = 'new') {
+  const hint = plural(min, 'Use at least {count} character. A few unrelated words work well.',
+    'Use at least {count} characters. A few unrelated words work well.');
   return passwordField(label, {
     name: 'new-password', autocomplete: 'new-password', minlength: min, passwordrules: `minlength: ${min};`,
-  }, `Use at least ${min} characters. A few unrelated words work well.`);
+  }, hint, kind);
 }
 
 /**
  * Returns the choice between a new passkey and a new password.
  * @param {Methods} methods
  * @param {string} label of the password field
+ * @param {PasswordKind} [kind]
  */
-export function newCredential(methods, label) {
-  const password = newPasswordField(label, methods);
+export function newCredential(methods, label, kind = 'plain') {
+  const password = newPasswordField(label, methods, kind);
   let isPasskey = false;
   const choose = (/** @type {boolean} */ passkey) => {
     isPasskey = passkey;
@@ -126,9 +142,9 @@ export function newCredential(methods, label) {
     h('input', { type: 'radio', name: 'method', checked: passkey, onchange: () => choose(passkey) }),
     h('span', {}, name, ' ', h('span', { class: 'hint' }, hint)));
   choose(canUsePasskeys(methods));
-  const choice = isPasskey && h('fieldset', { class: 'methods' }, h('legend', {}, 'Sign in with'),
-    option(true, 'Passkey', 'Use your fingerprint, face or screen lock.'),
-    option(false, 'Password', 'Choose one, or use a password manager.'));
+  const choice = isPasskey && h('fieldset', { class: 'methods' }, h('legend', {}, t('Sign in with')),
+    option(true, t('Passkey'), t('Use your fingerprint, face or screen lock.')),
+    option(false, t('Password'), t('Choose one, or use a password manager.')));
   return {
     fields: choice ? [choice, password.el] : [password.el],
     /** The password that the user has chosen, or "" for a passkey. */

@@ -2,7 +2,8 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
-import { count, when } from '../shared/format.mjs';
+import { when } from '../shared/format.mjs';
+import { plural, t, tAs } from '../shared/i18n.mjs';
 import { uuid } from '../shared/random.mjs';
 import { call } from '../state/accounts.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
@@ -21,20 +22,21 @@ export async function invitePeople(token, client, onOpen) {
   const { can_invite: admitsNewcomers, admin } = await call('GET', '/v1/account', { token });
   if (document.querySelector('dialog')) return; // a double click
   const rooms = client.list().filter((c) => c.member && !c.direct);
-  const labelOf = (/** @type {any} */ c) => `${client.title(c)}${c.isEncrypted ? ' (encrypted)' : ''}`;
-  const room = select('Room', '', [...rooms.map((c) => [c.id, labelOf(c)]), ['', 'New room…']]);
+  const labelOf = (/** @type {any} */ c) =>
+    (c.isEncrypted ? t('{room} (encrypted)', { room: client.title(c) }) : client.title(c));
+  const room = select(t('Room'), '', [...rooms.map((c) => [c.id, labelOf(c)]), ['', t('New room…')]]);
   if (rooms.some(({ id }) => id === client.open)) room.input.value = client.open;
   const isFirst = admin && rooms.length === 0; // it is where the team meets
-  const name = field('Room name', isFirst ? 'This room is public, and every new user joins it.' : '', {
-    value: rooms.length === 0 && 'General', dir: 'auto', autocapitalize: 'sentences', maxlength: 64, pattern: '.*\\S.*',
-    required: true,
+  const name = field(t('Room name'), isFirst ? t('This room is public, and every new user joins it.') : '', {
+    value: rooms.length === 0 && tAs('room', 'General'), dir: 'auto', autocapitalize: 'sentences', maxlength: 64,
+    pattern: '.*\\S.*', required: true,
   });
   const showName = () => { name.el.hidden = name.input.disabled = room.input.value !== ''; };
   room.input.addEventListener('change', showName);
   showName();
 
   const key = uuid(); // so that a retry creates no second room
-  const choice = form('Create invite link', async () => {
+  const choice = form(t('Create invite link'), async () => {
     const fields = { kind: 'room', name: name.input.value.trim(), members: [], key, public: isFirst || undefined };
     const conv = room.input.value || await client.create(/** @type {any} */ (fields));
     if (isFirst) await call('POST', '/v1/admin/default-rooms/set', { token, body: { room: conv, default: true } });
@@ -43,9 +45,10 @@ export async function invitePeople(token, client, onOpen) {
     choice.replaceWith(linkOf(invitation));
     box.querySelector('.primary').focus();
   }, rooms.length > 0 && room.el, name.el);
-  const box = dialog('Invite people', h('p', {}, admitsNewcomers
-    ? 'Anyone with the link can create an account and join the room.'
-    : 'Your link works only for people who have an account. To invite someone new, ask an administrator.'), choice);
+  const box = dialog(t('Invite people'), h('p', {}, admitsNewcomers
+    ? t('Anyone with the link can create an account and join the room.')
+    : t('Your link works only for people who have an account. To invite someone new, ask an administrator.')),
+  choice);
   (rooms.length > 0 ? room : name).input.focus();
 }
 
@@ -54,9 +57,12 @@ export async function invitePeople(token, client, onOpen) {
  * @returns {HTMLElement}
  */
 function linkOf({ url, uses, expires }) {
-  const hint = `${count(uses, 'use')} · Expires ${when(expires)}. You can revoke it in the room’s Members tab.`;
-  const link = field('Invite link', hint, { value: url, readonly: true, onfocus: () => link.input.select() });
+  const hint = plural(uses, '{count} use · Expires {when}. You can revoke it in the room’s Members tab.',
+    '{count} uses · Expires {when}. You can revoke it in the room’s Members tab.', { when: when(expires) });
+  const link = field(t('Invite link'), hint, {
+    value: url, readonly: true, dir: 'ltr', onfocus: () => link.input.select(),
+  });
   const status = h('p', { class: 'hint', role: 'status' });
-  const copyLink = async () => { status.textContent = await copy(url, 'Link copied.'); };
-  return h('div', { class: 'invitations' }, link.el, status, button('Copy link', copyLink, 'primary'));
+  const copyLink = async () => { status.textContent = await copy(url, t('Link copied.')); };
+  return h('div', { class: 'invitations' }, link.el, status, button(t('Copy link'), copyLink, 'primary'));
 }

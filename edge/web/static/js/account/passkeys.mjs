@@ -1,15 +1,16 @@
 // The browser's half of WebAuthn. The conversions from and to JSON are written out, because Safari before 18.4 lacks
 // them, and the credentials that some password managers return have no working toJSON.
 
+import { t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 
-const CANCELED = 'The passkey request was canceled or timed out. Try again.';
+const CANCELED = t('The passkey request was canceled or timed out. Try again.');
 
 /** @type {Record<string, string>} by the name of a DOMException */
 const SENTENCES = {
   AbortError: CANCELED,
   NotAllowedError: CANCELED,
-  InvalidStateError: 'This device or password manager already has a passkey for your account.',
+  InvalidStateError: t('This device or password manager already has a passkey for your account.'),
 };
 
 /**
@@ -68,7 +69,8 @@ export function discardPasskey({ passkey_domain: rpId }, credentialId) {
  * @returns {never}
  */
 function explain(cause) {
-  throw new Error(SENTENCES[cause.name] ?? 'Couldn’t use a passkey on this device. Try a password instead.', { cause });
+  const sentence = SENTENCES[cause.name] ?? t('Couldn’t use a passkey on this device. Try a password instead.');
+  throw new Error(sentence, { cause });
 }
 
 /** @param {any} credential a PublicKeyCredential of either ceremony */

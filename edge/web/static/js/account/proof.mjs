@@ -1,6 +1,7 @@
 // Before credentials change, the user confirms who they are, so that an unattended session can't take over the account.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { AccountError, call } from '../state/accounts.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { accountForm, knownUsername, passwordField } from './forms.mjs';
@@ -44,15 +45,16 @@ export class Proof {
       await this.obtain(credential, box);
       box.close();
     };
-    const password = passwordField('Password', { autofocus: true });
-    const byPassword = account.password && accountForm('Confirm', () => confirm({ password: password.input.value }),
+    const password = passwordField(t('Password'), { autofocus: true });
+    const byPassword = account.password && accountForm(t('Confirm'), () => confirm({ password: password.input.value }),
       knownUsername(account.user), password.el);
     const byPasskey = account.passkeys.length > 0 && canUsePasskeys(this.#methods)
-      && accountForm('Use a passkey', async () => confirm({ passkey: await getPasskey() }));
+      && accountForm(t('Use a passkey'), async () => confirm({ passkey: await getPasskey() }));
     if (byPasskey) byPasskey.lastElementChild?.setAttribute('class', byPassword ? 'secondary' : 'primary');
-    const box = dialog('Confirm it’s you', h('p', {}, byPassword || byPasskey
-      ? 'To change how you sign in, first confirm that this is your account.'
-      : 'Your passkeys don’t work here. Make this change in the browser that you usually use.'), byPassword, byPasskey);
+    const box = dialog(t('Confirm it’s you'), h('p', {}, byPassword || byPasskey
+      ? t('To change how you sign in, first confirm that this is your account.')
+      : t('Your passkeys don’t work here. Make this change in the browser that you usually use.')),
+    byPassword, byPasskey);
     await new Promise((resolve) => { box.addEventListener('close', resolve); });
     return Boolean(this.#value);
   }

@@ -1,6 +1,7 @@
 // The screens for getting back into an account: requesting a reset link, using it, and confirming the email address.
 
 import { h } from '../shared/dom.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 import { accountForm, button, knownUsername, newCredential, usernameField } from './forms.mjs';
 import { backToSignIn, signInWithPassword } from './sign_in.mjs';
@@ -12,21 +13,21 @@ import { backToSignIn, signInWithPassword } from './sign_in.mjs';
  * @param {string} user what was typed on the sign-in screen
  */
 export function forgotPassword(screens, user) {
-  const title = 'Reset your password';
+  const title = t('Reset your password');
   if (!screens.methods.email) {
-    const advice = 'Ask an administrator for a reset link. It lets you choose a new password or passkey.';
+    const advice = t('Ask an administrator for a reset link. It lets you choose a new password or passkey.');
     screens.show(title, h('p', {}, advice), backToSignIn(screens));
     return;
   }
-  const username = usernameField('Username or email', { value: user, autofocus: true });
-  const form = accountForm('Send reset link', async () => {
+  const username = usernameField(t('Username or email'), { value: user, autofocus: true });
+  const form = accountForm(t('Send reset link'), async () => {
     await call('POST', '/v1/login/forgot', { body: { user: username.input.value.trim() }, form });
-    screens.show('Check your email',
-      h('p', {}, 'If this account has a recovery email address, a reset link is on its way.'),
-      h('p', { class: 'hint' }, 'No email? Check your spam folder, or ask an administrator for a reset link.'),
+    screens.show(t('Check your email'),
+      h('p', {}, t('If this account has a recovery email address, a reset link is on its way.')),
+      h('p', { class: 'hint' }, t('No email? Check your spam folder, or ask an administrator for a reset link.')),
       backToSignIn(screens));
   }, username.el);
-  screens.show(title, h('p', {}, 'Get a reset link at your recovery email address.'), form, backToSignIn(screens));
+  screens.show(title, h('p', {}, t('Get a reset link at your recovery email address.')), form, backToSignIn(screens));
 }
 
 /**
@@ -36,22 +37,24 @@ export function forgotPassword(screens, user) {
  * @param {boolean} [isNew] the account was imported, and has no credential yet
  */
 export function resetCredentials(screens, link, user, isNew = false) {
-  const credential = newCredential(screens.methods, isNew ? 'Password' : 'New password');
-  const form = accountForm('Save and continue', async () => {
+  const credential = newCredential(screens.methods, isNew ? t('Password') : t('New password'), isNew ? 'plain' : 'new');
+  const form = accountForm(t('Save and continue'), async () => {
     await credential.submit('/v1/login/reset', { link });
     screens.app.tab.set('link', null);
     if (!isNew) screens.app.tab.set('review', user);
     const password = credential.password();
     const token = password && await signInWithPassword(user, password, form).catch(() => '');
+    const intro = password ? t('Your new password is saved. Use it to sign in.')
+      : t('Your new passkey is saved. Use it to sign in.');
     if (token) screens.app.onToken(token);
-    else screens.signIn({ user, intro: `Your new ${password ? 'password' : 'passkey'} is saved. Use it to sign in.` });
+    else screens.signIn({ user, intro });
   }, knownUsername(user), ...credential.fields);
-  const effect = isNew ? 'Your conversations from Slack are waiting for you.'
-    : 'Your old password will stop working, and you’ll be signed out everywhere. '
-      + 'Your webhooks and bots will need new tokens.';
-  screens.show(isNew ? 'Claim your account' : 'Recover your account',
-    h('p', {}, 'Choose how to sign in as ', h('strong', {}, user), '. ', effect),
-    form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
+  const effect = isNew ? t('Your conversations from Slack are waiting for you.')
+    : t('Your old password will stop working, and you’ll be signed out everywhere. '
+      + 'Your webhooks and bots will need new tokens.');
+  screens.show(isNew ? t('Claim your account') : t('Recover your account'),
+    h('p', {}, rich('Choose how to sign in as {user}.', { user: h('strong', { dir: 'ltr' }, user) }), ' ', effect),
+    form, h('p', { class: 'footer' }, button(t('Cancel'), () => screens.leave())));
 }
 
 /**
@@ -61,12 +64,14 @@ export function resetCredentials(screens, link, user, isNew = false) {
  * @param {string} user
  */
 export function confirmEmail(screens, link, user) {
-  const form = accountForm('Confirm email', async () => {
+  const form = accountForm(t('Confirm email'), async () => {
     const { email } = await call('POST', '/v1/login/email', { body: { link }, form });
     screens.app.tab.set('link', null);
-    screens.show('Email confirmed', h('p', {}, 'Reset links will go to ', h('strong', {}, email), '.'),
-      button('Continue to Parley', () => screens.leave(), 'primary'));
+    screens.show(t('Email confirmed'),
+      h('p', {}, rich('Reset links will go to {email}.', { email: h('strong', { dir: 'ltr' }, email) })),
+      button(t('Continue to Parley'), () => screens.leave(), 'primary'));
   });
-  screens.show('Confirm your email', h('p', {}, 'Use this address to recover the account ', h('strong', {}, user), '?'),
-    form, h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
+  screens.show(t('Confirm your email'),
+    h('p', {}, rich('Use this address to recover the account {user}?', { user: h('strong', { dir: 'ltr' }, user) })),
+    form, h('p', { class: 'footer' }, button(t('Cancel'), () => screens.leave())));
 }

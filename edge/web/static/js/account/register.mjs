@@ -3,6 +3,7 @@
 import { COOKIE } from '../../../../client/js/cookie.mjs';
 import { format as addressOf } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 import { field } from '../dialogs/controls.mjs';
 import { invitedBy } from '../dialogs/invitations.mjs';
@@ -19,13 +20,13 @@ import { accountForm, button, newCredential, usernameField } from './forms.mjs';
 export function register(screens, link, about) {
   const { tab, onToken } = screens.app;
   const isSetup = about?.kind === 'setup';
-  const name = field('Full name', 'Optional. Shown next to your messages.', {
+  const name = field(t('Full name'), t('Optional. Shown next to your messages.'), {
     name: 'name', autocomplete: 'name', autocapitalize: 'words', dir: 'auto', maxlength: 64, autofocus: true,
   });
-  const username = usernameField('Username', {},
-    'Letters, numbers, periods, hyphens and underscores. You can’t change it later.');
-  const credential = newCredential(screens.methods, 'Password');
-  const form = accountForm('Create account', async () => {
+  const username = usernameField(t('Username'), {},
+    t('Letters, numbers, periods, hyphens and underscores. You can’t change it later.'));
+  const credential = newCredential(screens.methods, t('Password'));
+  const form = accountForm(t('Create account'), async () => {
     const session = await credential.submit('/v1/login/register', { user: username.input.value.trim(), link });
     const token = COOKIE + session.user;
     await saveName(token, name.input.value.trim());
@@ -39,15 +40,16 @@ export function register(screens, link, about) {
   }, name.el, username.el, ...credential.fields);
 
   if (isSetup) {
-    screens.show('Set up Parley', h('p', {}, 'Create the first administrator’s account. Then invite your team.'), form,
-      h('p', { class: 'footer' }, button('Cancel', () => screens.leave())));
+    screens.show(t('Set up Parley'),
+      h('p', {}, t('Create the first administrator’s account. Then invite your team.')), form,
+      h('p', { class: 'footer' }, button(t('Cancel'), () => screens.leave())));
     return;
   }
-  const intro = about && `${invitedBy(about)} Sign in to accept.`;
-  const toSignIn = button('Sign in', () => screens.signIn({ intro }));
-  screens.show(about?.room ? `Join ${about.room}` : 'Create your account',
-    about ? h('p', {}, `${invitedBy(about)} Create an account to accept.`) : false, form,
-    h('p', { class: 'footer' }, h('span', {}, 'Already have an account? ', toSignIn)));
+  const intro = about && `${invitedBy(about)} ${t('Sign in to accept.')}`;
+  const toSignIn = button(t('Sign in'), () => screens.signIn({ intro }));
+  screens.show(about?.room ? t('Join {room}', { room: about.room }) : t('Create your account'),
+    about ? h('p', {}, `${invitedBy(about)} ${t('Create an account to accept.')}`) : false, form,
+    h('p', { class: 'footer' }, h('span', {}, t('Already have an account?'), ' ', toSignIn)));
 }
 
 /**

@@ -2,6 +2,7 @@
 
 import { h, loadStyles } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { list, plural, t } from '../shared/i18n.mjs';
 import { ownBots } from '../panel/bots.mjs';
 import { describeAccess, renewToken } from '../panel/integrations.mjs';
 import { confirm } from '../panel/parts.mjs';
@@ -35,19 +36,21 @@ export async function reviewAccess(client, { token, isAfterSignOut, onAccount })
   /** @type {[Account, Bot[]]} */
   const [account, bots] = await Promise.all([onAccount ? call('GET', '/v1/account', { token }) : {}, ownBots(client)]);
   const intro = isAfterSignOut
-    ? 'Your other devices were signed out, and your invite links no longer work. '
-      + 'If you get email digests, enter your address again in your notification settings.'
-    : 'Changing your password or signing out everywhere signs out your other devices, suspends your bots, '
-      + 'and ends your invite links and email digests.';
+    ? t('Your other devices were signed out, and your invite links no longer work. '
+      + 'If you get email digests, enter your address again in your notification settings.')
+    : t('Changing your password or signing out everywhere signs out your other devices, suspends your bots, '
+      + 'and ends your invite links and email digests.');
+  const signInHint = `${describeSignIn(account)} ${t('Remove anything that you don’t recognize.')}`;
   const manageEncryption = async () => (await client.encrypted.load()).screens.manage();
-  dialog('Review access', h('p', {}, intro),
+  dialog(t('Review access'), h('p', {}, intro),
     bots.length > 0 && botSection(client, bots),
-    section('Check what remains',
-      onAccount && account.built_in && actionRow('Manage sign-in', describeSignIn(account), onAccount),
+    section(t('Check what remains'),
+      onAccount && account.built_in && actionRow(t('Manage sign-in'), signInHint, onAccount),
       client.encrypted.isAvailable
-        && actionRow('Manage encryption', 'Approved devices keep their encryption keys.', manageEncryption),
-      h('p', { class: 'hint' }, 'People who were added to your rooms are still members.'),
-      account.admin && h('p', { class: 'hint' }, 'The audit log shows what was done with your administrator role.')));
+        && actionRow(t('Manage encryption'), t('Approved devices keep their encryption keys.'), manageEncryption),
+      h('p', { class: 'hint' }, t('People who were added to your rooms are still members.')),
+      account.admin
+        && h('p', { class: 'hint' }, t('The audit log shows what was done with your administrator role.'))));
 }
 
 /**
@@ -55,13 +58,27 @@ export async function reviewAccess(client, { token, isAfterSignOut, onAccount })
  * @param {Account} account
  */
 function describeSignIn({ password, passkeys = [], email }) {
-  const ways = [
-    ...password ? ['your password'] : [],
-    ...passkeys.map(({ name }) => `the passkey “${name}”`),
-    ...email ? [`a reset link sent to ${email}`] : [],
-  ];
-  return `You can sign in with ${new Intl.ListFormat('en', { type: 'disjunction' }).format(ways)}. `
-    + 'Remove anything that you don’t recognize.';
+  const values = { email: email ?? '', passkeys: list(passkeys.map(({ name }) => t('“{name}”', { name }))) };
+  if (passkeys.length === 0) {
+    if (password && email) return t('You can sign in with your password or a reset link sent to {email}.', values);
+    if (password) return t('You can sign in with your password.');
+    return email ? t('You can sign in with a reset link sent to {email}.', values) : '';
+  }
+  if (password && email) {
+    return plural(passkeys.length,
+      'You can sign in with your password, the passkey {passkeys}, or a reset link sent to {email}.',
+      'You can sign in with your password, the passkeys {passkeys}, or a reset link sent to {email}.', values);
+  }
+  if (password) {
+    return plural(passkeys.length, 'You can sign in with your password or the passkey {passkeys}.',
+      'You can sign in with your password or the passkeys {passkeys}.', values);
+  }
+  if (email) {
+    return plural(passkeys.length, 'You can sign in with the passkey {passkeys} or a reset link sent to {email}.',
+      'You can sign in with the passkeys {passkeys} or a reset link sent to {email}.', values);
+  }
+  return plural(passkeys.length, 'You can sign in with the passkey {passkeys}.',
+    'You can sign in with the passkeys {passkeys}.', values);
 }
 
 /**
@@ -78,8 +95,9 @@ function section(title, ...body) {
  * @param {Bot[]} bots
  */
 function botSection(client, bots) {
-  const advice = 'Suspended bots keep their rooms. Give a new token to those that you recognize, and delete the rest.';
-  return section('Your webhooks and bots',
+  const advice = t('Suspended bots keep their rooms. '
+    + 'Give a new token to those that you recognize, and delete the rest.');
+  return section(t('Your webhooks and bots'),
     bots.some((bot) => bot.suspended) && h('p', { class: 'hint' }, advice),
     h('ul', { class: 'links' }, bots.map((bot) => botRow(client, bot))));
 }
@@ -90,15 +108,17 @@ function botSection(client, bots) {
  * @returns {HTMLElement}
  */
 function botRow(client, bot) {
-  const action = (/** @type {string} */ label, /** @type {string} */ style, /** @type {() => void} */ onclick) =>
-    h('button', { class: style, type: 'button', 'aria-label': `${label}: ${bot.name}`, onclick }, label);
+  /** @type {(label: string, spoken: string, style: string, onclick: () => void) => HTMLElement} */
+  const action = (label, spoken, style, onclick) =>
+    h('button', { class: style, type: 'button', 'aria-label': spoken, onclick }, label);
   const renew = () => renewToken(client, bot, (renewed) => row.replaceWith(botRow(client, renewed)));
-  const remove = () => confirm(`Delete ${bot.name}?`, ['It will leave its rooms. This can’t be undone.'], 'Delete',
+  const remove = () => confirm(t('Delete {name}?', { name: bot.name }),
+    [t('It will leave its rooms. This can’t be undone.')], t('Delete'),
     () => client.request({ t: 'remove_bot', name: bot.name }).then(() => row.remove()));
   const row = h('li', {},
     h('span', { class: 'member' }, h('bdi', {}, bot.name),
-      h('span', { class: 'meta' }, `${describeAccess(bot)} · Created ${when(bot.created)}`)),
-    bot.suspended && action('New token', 'link', renew),
-    action('Delete', 'link danger', remove));
+      h('span', { class: 'meta' }, `${describeAccess(bot)} · ${t('Created {when}', { when: when(bot.created) })}`)),
+    bot.suspended && action(t('New token'), t('New token: {name}', { name: bot.name }), 'link', renew),
+    action(t('Delete'), t('Delete: {name}', { name: bot.name }), 'link danger', remove));
   return row;
 }

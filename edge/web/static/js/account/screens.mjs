@@ -1,6 +1,7 @@
 // The screens that take the place of the app: which one comes first, and the frame that they share.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { AccountError, call, describeLink } from '../state/accounts.mjs';
 import { brand, teamName } from '../views/view_brand.mjs';
 import { invitedBy } from '../dialogs/invitations.mjs';
@@ -47,7 +48,7 @@ export class Screens {
       this.methods = await call('GET', '/v1/login');
       if (link) await this.#open(link, problem);
       else if (this.methods.accounts) signIn(this, { problem });
-      else this.#replace('Sign in', signInWithToken(problem, tab, this.app.onToken)); // the page is out of date
+      else this.#replace(t('Sign in'), signInWithToken(problem, tab, this.app.onToken)); // the page is out of date
     } catch (error) {
       if (!(error instanceof AccountError)) throw error;
       this.#fail(error, link, () => this.start(problem));
@@ -69,8 +70,8 @@ export class Screens {
     else if (about.kind === 'email') confirmEmail(this, link, about.user ?? '');
     else if (about.kind === 'setup' || about.newcomers) register(this, link, about);
     else {
-      const intro = `${invitedBy(about)} Sign in to accept. If you don’t have an account, ask an administrator.`;
-      signIn(this, { problem, intro });
+      const advice = t('Sign in to accept. If you don’t have an account, ask an administrator.');
+      signIn(this, { problem, intro: `${invitedBy(about)} ${advice}` });
     }
   }
 
@@ -83,13 +84,13 @@ export class Screens {
     const reason = h('p', { role: 'alert' }, error.message);
     if (link && (error.field === 'link' || error.code === 'unsupported')) {
       this.#forget(link);
-      this.show('This link doesn’t work', reason, button('Continue to Parley', this.app.onLeave, 'primary'));
+      this.show(t('This link doesn’t work'), reason, button(t('Continue to Parley'), this.app.onLeave, 'primary'));
       return;
     }
     // Someone with an account can still sign in, and accept the invitation later.
     const skip = () => (link?.startsWith('join=') ? signIn(this) : this.leave());
-    this.show(link ? 'Couldn’t open this link' : 'Couldn’t load the sign-in page', reason,
-      button('Try again', retry, 'primary'), Boolean(link) && button('Continue to Parley', skip));
+    this.show(link ? t('Couldn’t open this link') : t('Couldn’t load the sign-in page'), reason,
+      button(t('Try again'), retry, 'primary'), Boolean(link) && button(t('Continue to Parley'), skip));
   }
 
   /** @param {string} link */

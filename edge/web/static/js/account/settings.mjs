@@ -2,6 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { isolate, rich, t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { field, twice } from '../dialogs/controls.mjs';
@@ -31,8 +32,8 @@ import { Proof } from './proof.mjs';
  * @property {Item[]} passkeys
  */
 
-const CONSEQUENCES = 'This signs out your other devices, and ends your invite links and email digests. '
-  + 'Your webhooks and bots are suspended until you give them new tokens.';
+const CONSEQUENCES = t('This signs out your other devices, and ends your invite links and email digests. '
+  + 'Your webhooks and bots are suspended until you give them new tokens.');
 
 /**
  * Opens the dialog, or rejects with a sentence for the user.
@@ -43,8 +44,9 @@ export async function openAccount(token, onNewPassword) {
   const [methods, account] = await Promise.all([call('GET', '/v1/login'), call('GET', '/v1/account', { token })]);
   if (account.built_in) await new AccountDialog(token, methods, onNewPassword).open(account);
   else {
-    dialog('Account', h('p', {}, 'You’re signed in as ', h('strong', {}, account.user),
-      ' with single sign-on or a token, so Parley has no password or passkeys for you.'));
+    dialog(t('Account'), h('p', {},
+      rich('You’re signed in as {user} with single sign-on or a token, so Parley has no password or passkeys for you.',
+        { user: h('strong', { dir: 'ltr' }, account.user) })));
   }
 }
 
@@ -88,10 +90,10 @@ class Section {
 }
 
 class AccountDialog {
-  #password = new Section('Password');
-  #passkeys = new Section('Passkeys');
-  #email = new Section('Recovery email');
-  #devices = new Section('Devices');
+  #password = new Section(t('Password'));
+  #passkeys = new Section(t('Passkeys'));
+  #email = new Section(t('Recovery email'));
+  #devices = new Section(t('Devices'));
   #token;
   #methods;
   #proof;
@@ -112,7 +114,7 @@ class AccountDialog {
   /** @param {Account} account */
   async open(account) {
     await this.#draw(account);
-    dialog('Account', h('p', {}, 'Signed in as ', h('strong', {}, account.user)),
+    dialog(t('Account'), h('p', {}, rich('Signed in as {user}', { user: h('strong', { dir: 'ltr' }, account.user) })),
       this.#password.el, this.#passkeys.el, (this.#methods.email || account.email) && this.#email.el, this.#devices.el);
   }
 
@@ -131,13 +133,13 @@ class AccountDialog {
 
   /** @param {Account} account */
   #drawPassword(account) {
-    const title = account.password ? 'Change password' : 'Add a password';
+    const title = account.password ? t('Change password') : t('Add a password');
     const edit = () => {
       const hasPasskey = account.passkeys.length > 0 && canUsePasskeys(this.#methods);
-      const current = account.password && passwordField('Current password', { required: !hasPasskey },
-        hasPasskey ? 'Leave blank to confirm with a passkey.' : '');
-      const next = newPasswordField('New password', this.#methods);
-      const box = dialog(title, accountForm('Save password', async () => {
+      const current = account.password && passwordField(t('Current password'), { required: !hasPasskey },
+        hasPasskey ? t('Leave blank to confirm with a passkey.') : '', 'current');
+      const next = newPasswordField(t('New password'), this.#methods);
+      const box = dialog(title, accountForm(t('Save password'), async () => {
         if (current) {
           // The server calls both fields "password". The first one with that name gets the error.
           current.input.dataset.field = 'password';
@@ -151,8 +153,8 @@ class AccountDialog {
         await this.#password.run(async () => {
           await this.#reload();
           await this.#onNewPassword().catch(() => {}); // the settings offer it again
-          if (saved.pending) return 'Password saved. Your other devices may stay connected until an outage ends.';
-          return 'Password saved. Your other devices were signed out.';
+          if (saved.pending) return t('Password saved. Your other devices may stay connected until an outage ends.');
+          return t('Password saved. Your other devices were signed out.');
         });
       }, knownUsername(account.user), current && current.el, next.el, h('p', { class: 'hint' }, CONSEQUENCES)));
       (current || next).input.focus();
@@ -167,48 +169,53 @@ class AccountDialog {
       const passkey = await createPasskey('/v1/account/passkeys/creation-options', { token: this.#token, body: {} });
       if (!await this.#proof.send(account, 'POST', '/v1/account/passkeys', { passkey })) return '';
       await this.#reload();
-      return 'Passkey added.';
+      return t('Passkey added.');
     };
     const remove = async (/** @type {Item} */ { id }) => {
       if (!await this.#proof.send(account, 'DELETE', passkeyPath(id))) return '';
       discardPasskey(this.#methods, id);
       await this.#reload();
-      return 'Passkey removed.';
+      return t('Passkey removed.');
     };
     const isLast = !account.password && account.passkeys.length === 1;
     this.#passkeys.draw(
-      list(account.passkeys, 'Added', (passkey) => [
-        Object.assign(button('Rename', () => this.#rename(passkey)), { ariaLabel: `Rename ${passkey.name}` }),
-        !isLast && dangerous('Remove', passkey, () => this.#passkeys.run(() => remove(passkey))),
+      list(account.passkeys, (created) => t('Added {when}', { when: created }), (passkey) => [
+        Object.assign(button(t('Rename'), () => this.#rename(passkey)),
+          { ariaLabel: t('Rename {name}', { name: passkey.name }) }),
+        !isLast && dangerous(t('Remove'), t('Remove {name}', { name: passkey.name }),
+          () => this.#passkeys.run(() => remove(passkey))),
       ]),
       canUsePasskeys(this.#methods)
-        ? button('Add a passkey', () => this.#passkeys.run(add), 'secondary')
-        : h('p', { class: 'hint' }, 'Passkeys aren’t available in this browser or at this address.'));
+        ? button(t('Add a passkey'), () => this.#passkeys.run(add), 'secondary')
+        : h('p', { class: 'hint' }, t('Passkeys aren’t available in this browser or at this address.')));
   }
 
   /** @param {Item} passkey */
   #rename({ id, name }) {
-    const { input, el } = field('Name', '', { value: name, required: true, maxlength: 50, autofocus: true });
-    const box = dialog('Rename passkey', accountForm('Save', async () => {
+    const { input, el } = field(t('Name'), '', {
+      value: name, required: true, maxlength: 50, autofocus: true, dir: 'auto',
+    });
+    const box = dialog(t('Rename passkey'), accountForm(t('Save'), async () => {
       await call('PATCH', passkeyPath(id), { token: this.#token, body: { name: input.value.trim() } });
       box.close();
-      await this.#passkeys.run(() => this.#reload().then(() => 'Passkey renamed.'));
+      await this.#passkeys.run(() => this.#reload().then(() => t('Passkey renamed.')));
     }, el));
     input.select();
   }
 
   /** @param {Account} account */
   #drawEmail(account) {
-    const address = field('Email address', 'For reset links and security notices. Leave blank to remove it.', {
-      type: 'email', name: 'email', autocomplete: 'email', value: account.email,
+    const address = field(t('Email address'), t('For reset links and security notices. Leave blank to remove it.'), {
+      type: 'email', name: 'email', autocomplete: 'email', value: account.email, dir: 'ltr',
     });
     const pending = account.pending_email;
-    this.#email.draw(accountForm('Save', () => this.#email.run(async () => {
+    this.#email.draw(accountForm(t('Save'), () => this.#email.run(async () => {
       const email = address.input.value.trim();
       if (!await this.#proof.send(account, 'PUT', '/v1/account/email', { email })) return '';
       await this.#reload();
-      return email ? `A confirmation link was sent to ${email}.` : 'Recovery email removed.';
-    }), address.el), Boolean(pending) && h('p', { class: 'hint' }, `${pending} isn’t confirmed yet.`));
+      return email ? t('A confirmation link was sent to {email}.', { email }) : t('Recovery email removed.');
+    }), address.el),
+    Boolean(pending) && h('p', { class: 'hint' }, t('{email} isn’t confirmed yet.', { email: pending ?? '' })));
   }
 
   /** @param {Item[]} devices */
@@ -217,12 +224,13 @@ class AccountDialog {
       const path = `/v1/account/devices/${encodeURIComponent(id)}`;
       const { pending } = await call('DELETE', path, { token: this.#token });
       await this.#reload();
-      if (pending) return `${name} was signed out, but may stay connected until an outage ends.`;
-      return `${name} was signed out.`;
+      if (pending) return t('{device} was signed out, but may stay connected until an outage ends.', { device: name });
+      return t('{device} was signed out.', { device: name });
     };
-    this.#devices.draw(list(devices, 'Signed in', (device) => (device.current
-      ? h('span', { class: 'hint' }, 'This device')
-      : dangerous('Sign out', device, () => this.#devices.run(() => signOut(device))))));
+    this.#devices.draw(list(devices, (created) => t('Signed in {when}', { when: created }), (device) => (device.current
+      ? h('span', { class: 'hint' }, t('This device'))
+      : dangerous(t('Sign out'), t('Sign out {device}', { device: device.name }),
+        () => this.#devices.run(() => signOut(device))))));
   }
 }
 
@@ -231,13 +239,14 @@ const passkeyPath = (id) => `/v1/account/passkeys/${encodeURIComponent(id)}`;
 
 /**
  * @param {Item[]} items
- * @param {string} verb what happened when an item was created
+ * @param {(created: string) => string} describe says what happened at the time when an item was created
  * @param {(item: Item) => Node | (Node | false)[]} aside
  * @returns {HTMLElement}
  */
-function list(items, verb, aside) {
+function list(items, describe, aside) {
   const details = (/** @type {Item} */ { created, last_used: used, address }) =>
-    [`${verb} ${when(created)}`, used && `Last used ${when(used)}`, address].filter(Boolean).join(' · ');
+    [describe(when(created)), used && t('Last used {when}', { when: when(used) }), address && isolate(address)]
+      .filter(Boolean).join(' · ');
   return h('ul', { class: 'links' }, items.map((item) => h('li', {},
     h('span', { class: 'member' }, h('bdi', {}, item.name), h('span', { class: 'meta' }, details(item))),
     aside(item))));
@@ -246,11 +255,11 @@ function list(items, verb, aside) {
 /**
  * Returns a button that acts on an item at the second click.
  * @param {string} label
- * @param {Item} item
+ * @param {string} spoken the label for screen readers, which names the item
  * @param {() => unknown} action
  * @returns {HTMLElement}
  */
-function dangerous(label, { name }, action) {
-  const props = { class: 'link danger', type: 'button', 'aria-label': `${label} ${name}`, onclick: twice(action) };
+function dangerous(label, spoken, action) {
+  const props = { class: 'link danger', type: 'button', 'aria-label': spoken, onclick: twice(action) };
   return h('button', props, label);
 }

@@ -2,6 +2,7 @@
 
 import { COOKIE } from '../../../../client/js/cookie.mjs';
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 import { pageLink, single, tokenForm } from '../views/view_signin.mjs';
 import { Autofill } from './autofill.mjs';
@@ -19,11 +20,11 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const { methods, app } = screens;
   const hasPasskeys = canUsePasskeys(methods);
   const autocomplete = hasPasskeys ? 'username webauthn' : 'username';
-  const label = methods.email ? 'Username or email' : 'Username';
+  const label = methods.email ? t('Username or email') : t('Username');
   const username = usernameField(label, { autocomplete, value: user, autofocus: true });
-  const password = passwordField('Password');
-  password.el.append(button('Forgot password?', () => screens.forgotPassword(username.input.value), 'link aside'));
-  const form = accountForm('Sign in', async () => {
+  const password = passwordField(t('Password'));
+  password.el.append(button(t('Forgot password?'), () => screens.forgotPassword(username.input.value), 'link aside'));
+  const form = accountForm(t('Sign in'), async () => {
     app.onToken(await signInWithPassword(username.input.value.trim(), password.input.value, form));
   }, username.el, password.el);
   const error = /** @type {HTMLElement} */ (form.querySelector('.problem'));
@@ -46,14 +47,15 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
     await usePasskey(getPasskey({ signal }));
     isAsking = false;
   };
-  const page = pageLink(app.tab, single ? 'Sign in with single sign-on' : 'Sign in with another account', 'secondary');
-  const signal = screens.show('Sign in', Boolean(intro) && h('p', { role: 'status' }, intro), form,
-    (hasPasskeys || Boolean(page)) && h('p', { class: 'or' }, 'or'),
-    hasPasskeys && button('Sign in with a passkey', askForPasskey, 'secondary'),
+  const page = pageLink(app.tab,
+    single ? t('Sign in with single sign-on') : t('Sign in with another account'), 'secondary');
+  const signal = screens.show(t('Sign in'), Boolean(intro) && h('p', { role: 'status' }, intro), form,
+    (hasPasskeys || Boolean(page)) && h('p', { class: t('or') }, t('or')),
+    hasPasskeys && button(t('Sign in with a passkey'), askForPasskey, 'secondary'),
     page,
     h('p', { class: 'footer' },
-      methods.sign_up && button('Create an account', () => screens.register()),
-      !page && button('Use a token', () => useToken(screens))));
+      methods.sign_up && button(t('Create an account'), () => screens.register()),
+      !page && button(t('Use a token'), () => useToken(screens))));
 
   const autofill = new Autofill(signal, usePasskey);
   if (!hasPasskeys) return;
@@ -75,11 +77,12 @@ export async function signInWithPassword(user, password, form) {
 
 /** @param {Screens} screens */
 function useToken(screens) {
-  screens.show('Sign in with a token', tokenForm(screens.app.onToken), backToSignIn(screens));
+  screens.show(t('Sign in with a token'), tokenForm(screens.app.onToken), backToSignIn(screens));
 }
 
 /**
  * @param {Screens} screens
  * @returns {HTMLElement}
  */
-export const backToSignIn = (screens) => h('p', { class: 'footer' }, button('Back to sign-in', () => signIn(screens)));
+export const backToSignIn = (screens) =>
+  h('p', { class: 'footer' }, button(t('Back to sign-in'), () => signIn(screens)));

@@ -3,6 +3,7 @@
 
 import { format as addressOf, parse as parseAddress } from '../shared/address.mjs';
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { begin, userOf } from '../state/token.mjs';
 import { brand } from './view_brand.mjs';
 import { dialog } from './view_dialog.mjs';
@@ -21,9 +22,9 @@ export function signIn(message, store, onToken) {
 }
 
 function led(problem, store) {
-  const link = pageLink(store, 'Sign in', 'primary');
+  const link = pageLink(store, t('Sign in'), 'primary');
   link.autofocus = true;
-  return { form: {}, fields: [h('p', {}, 'Sign in with your account to continue.'), problem, link] };
+  return { form: {}, fields: [h('p', {}, t('Sign in with your account to continue.')), problem, link] };
 }
 
 // pageLink returns a link to the operator's page or to single sign-on, or false if there is neither. That page sends
@@ -60,44 +61,52 @@ export function tokenForm(onToken) {
 // loadFailure takes the place of screens that can't be downloaded, as after an upgrade or without a network.
 export function loadFailure() {
   return h('main', { class: 'signin' }, h('div', {}, brand('h1'),
-    h('p', { role: 'alert' }, 'Reload the page to sign in.'),
-    h('button', { class: 'primary', type: 'button', onclick: () => location.reload() }, 'Reload')));
+    h('p', { role: 'alert' }, t('Reload the page to sign in.')),
+    h('button', { class: 'primary', type: 'button', onclick: () => location.reload() }, t('Reload'))));
 }
 
 function pasted(problem, onToken) {
   const field = h('textarea', {
     id: 'token', rows: 4, spellcheck: 'false', autocomplete: 'off', autocapitalize: 'off', required: true, 'aria-describedby': 'token-hint', autofocus: true,
+    dir: 'ltr',
   });
   const submit = (event) => {
     event.preventDefault();
     const token = field.value.trim();
     if (/^[\x21-\x7e]+$/.test(token)) onToken(token);
-    else problem.textContent = 'This doesn’t look like a token. Copy it again, without spaces or line breaks.';
+    else problem.textContent = t('This doesn’t look like a token. Copy it again, without spaces or line breaks.');
   };
   field.addEventListener('keydown', (event) => { if (event.key === 'Enter') submit(event); });
   return {
     form: { onsubmit: submit },
     fields: [
-      h('p', {}, 'Open your sign-in link, or paste your token below.'),
-      h('label', { for: 'token' }, 'Token'),
+      h('p', {}, t('Open your sign-in link, or paste your token below.')),
+      h('label', { for: 'token' }, t('Token')),
       field,
-      h('p', { class: 'hint', id: 'token-hint' }, 'You’ll stay signed in on this browser until you sign out.'),
+      h('p', { class: 'hint', id: 'token-hint' }, t('You’ll stay signed in on this browser until you sign out.')),
       problem,
-      h('button', { class: 'primary', type: 'submit' }, 'Sign in'),
+      h('button', { class: 'primary', type: 'submit' }, t('Sign in')),
     ],
   };
 }
 
 // question asks whether to sign in with a token that came with a link: it may be one of somebody else's account. now is who is
-// signed in, or ''. The answer goes to onToken or onRefuse.
+// signed in, true if their token doesn't name them, or ''. The answer goes to onToken or onRefuse.
 export function question(token, now, onToken, onRefuse) {
   const user = userOf(token);
-  const title = user ? `Sign in as ${user}?` : 'Sign in with this link?';
-  const warning = h('p', {}, now && `You’re currently signed in as ${now}. `, user === now && now ? 'This link starts a new session for the same account.'
-    : `Continue only if ${user ? `${user} is your account` : 'this link is for your account'}. Otherwise, someone else could read your messages.`);
+  const title = user ? t('Sign in as {user}?', { user }) : t('Sign in with this link?');
+  const current = now === true ? t('You’re currently signed in as another user.')
+    : now && t('You’re currently signed in as {user}.', { user: now });
+  const caution = user
+    ? t('Continue only if {user} is your account. Otherwise, someone else could read your messages.', { user })
+    : t('Continue only if this link is for your account. Otherwise, someone else could read your messages.');
+  const warning = h('p', {}, current && `${current} `,
+    user === now && now ? t('This link starts a new session for the same account.') : caution);
   const choices = (close) => [
-    h('button', { class: 'primary', type: 'button', autofocus: true, onclick: () => { close(); onToken(); } }, user ? `Sign in as ${user}` : 'Sign in'),
-    h('button', { class: 'secondary', type: 'button', onclick: () => { close(); onRefuse(); } }, now ? 'Keep current session' : 'Cancel'),
+    h('button', { class: 'primary', type: 'button', autofocus: true, onclick: () => { close(); onToken(); } },
+      user ? t('Sign in as {user}', { user }) : t('Sign in')),
+    h('button', { class: 'secondary', type: 'button', onclick: () => { close(); onRefuse(); } },
+      now ? t('Keep current session') : t('Cancel')),
   ];
   if (now) {
     const box = dialog(title, warning, choices(() => box.close()));
