@@ -159,7 +159,8 @@ test('a user sets a status that expires, and stops sharing their local time', as
   await closeDialog(erin.page);
 
   await erin.page.locator('.me').click();
-  assert.equal(await erin.page.getByLabel('Clear after').inputValue(), 'Until the end of Jan 17');
+  assert.equal(await erin.page.getByLabel('Clear after').locator('option:checked').textContent(),
+    'Until the end of Jan 17');
   await erin.page.getByLabel('Share my local time').uncheck();
   await save();
   assert.deepEqual([saved().status, saved().status_until, saved().time_zone], [...status, undefined]);

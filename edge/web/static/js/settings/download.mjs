@@ -2,6 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { explainAccount } from '../shared/errors.mjs';
+import { t } from '../shared/i18n.mjs';
 import { transfer } from '../shared/transfer.mjs';
 import { isCookie } from '../state/session.mjs';
 
@@ -35,7 +36,7 @@ async function fetchBlob(path, token) {
     if (response.ok) return await response.blob();
     problem = await response.json();
   } catch {
-    throw new Error('The download was interrupted. Try again.');
+    throw new Error(t('The download was interrupted. Try again.'));
   }
   throw new Error(explainAccount({ code: problem.code, message: problem.detail }));
 }

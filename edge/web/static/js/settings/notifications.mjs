@@ -1,13 +1,14 @@
 // When and how the user is notified, in all conversations.
 
 import { h } from '../shared/dom.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { form } from '../views/view_dialog.mjs';
 import { field, toggle } from '../dialogs/controls.mjs';
 import { LEVELS } from '../views/view_notify.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 
-const DEFAULT = 'Direct messages and mentions';
+const DEFAULT = t('Direct messages and mentions');
 const NIGHT = { from: '22:00', to: '07:00' };
 
 /**
@@ -28,20 +29,23 @@ export function notifications(client) {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   const time = (/** @type {string} */ name, /** @type {string} */ label) =>
     h('label', {}, label, ' ', h('input', { type: 'time', required: true, value: (quiet ?? NIGHT)[name], onchange: () => setQuiet() }));
-  const [from, to] = [time('from', 'From'), time('to', 'To')];
+  const [from, to] = [time('from', tAs('time', 'From')), time('to', tAs('time', 'To'))];
   const setQuiet = () => {
     const [begin, end] = [from, to].map((label) => label.querySelector('input').value);
     if (begin && end) change({ quiet: { from: begin, to: end, zone } });
   };
   const hours = h('div', { class: 'hours', hidden: !quiet }, from, to);
-  const isQuiet = toggle('Quiet hours', `Pause notifications during these hours (${(quiet?.zone ?? zone).replaceAll('_', ' ')} time).`, Boolean(quiet), (/** @type {boolean} */ on) => {
+  const hint = t('Pause notifications during these hours ({zone} time).', {
+    zone: (quiet?.zone ?? zone).replaceAll('_', ' '),
+  });
+  const isQuiet = toggle(t('Quiet hours'), hint, Boolean(quiet), (/** @type {boolean} */ on) => {
     hours.hidden = !on;
     if (on) setQuiet();
     else change({ quiet: null });
   });
-  return h('section', { class: 'notify', 'aria-label': 'Notifications' },
-    h('div', { class: 'field' }, h('label', { for: 'notify-level' }, 'Notify me about'), levels), isQuiet, hours, problem,
-    email !== undefined && digests(notify));
+  return h('section', { class: 'notify', 'aria-label': t('Notifications') },
+    h('div', { class: 'field' }, h('label', { for: 'notify-level' }, t('Notify me about')), levels),
+    isQuiet, hours, problem, email !== undefined && digests(notify));
 }
 
 /**
@@ -49,13 +53,18 @@ export function notifications(client) {
  * @param {Client['notify']} notify
  */
 function digests(notify) {
-  const address = field('Email for unread messages', 'Get a summary of messages you missed. Leave blank to turn this off.', { type: 'email', value: notify.settings.email, autocomplete: 'email' });
-  const code = field('Confirmation code', 'Check your inbox for the code. To get a new one, save your address again.', { inputmode: 'numeric', autocomplete: 'one-time-code', required: true });
+  const address = field(t('Email for unread messages'),
+    t('Get a summary of messages you missed. Leave blank to turn this off.'),
+    { type: 'email', value: notify.settings.email, autocomplete: 'email', dir: 'ltr' });
+  const code = field(t('Confirmation code'),
+    t('Check your inbox for the code. To get a new one, save your address again.'),
+    { inputmode: 'numeric', autocomplete: 'one-time-code', required: true, dir: 'ltr' });
   const state = h('p', { role: 'status' });
   const update = () => {
     const { email, email_confirmed: isConfirmed } = notify.settings;
     confirm.hidden = !email || Boolean(isConfirmed);
-    state.textContent = email && (isConfirmed ? `${email} is confirmed.` : `Enter the code sent to ${email} to start getting summaries.`);
+    state.textContent = email && (isConfirmed ? t('{email} is confirmed.', { email })
+      : t('Enter the code sent to {email} to start getting summaries.', { email }));
   };
   const save = async (/** @type {object} */ fields) => {
     await notify.change(fields);
@@ -63,7 +72,8 @@ function digests(notify) {
     code.input.value = '';
     (confirm.hidden ? address : code).input.focus();
   };
-  const confirm = form('Confirm', () => save({ email_code: code.input.value.trim() }), code.el);
+  const confirm = form(t('Confirm'), () => save({ email_code: code.input.value.trim() }), code.el);
   update();
-  return h('div', { class: 'digests' }, form('Save', () => save({ email: address.input.value.trim() }), address.el), state, confirm);
+  return h('div', { class: 'digests' },
+    form(t('Save'), () => save({ email: address.input.value.trim() }), address.el), state, confirm);
 }

@@ -1,11 +1,18 @@
 // The field for a profile's photo or the team's logo.
 
 import { avatar, h, loadStyles } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 const SIZE = 128; // px
 const LOGO_WIDTH = 384; // px at most
 const QUALITIES = [0.9, 0.7, 0.5];
 const MOST = 32_768; // bytes as a data URL
+
+/** Only the admin console has a logo field, and it isn't translated. */
+const LABELS = {
+  photo: { upload: t('Upload photo'), remove: t('Remove photo') },
+  logo: { upload: 'Upload logo', remove: 'Remove logo' },
+};
 
 await loadStyles(new URL('settings.css', import.meta.url)).catch(() => {}); // better plain than never
 
@@ -15,15 +22,16 @@ await loadStyles(new URL('settings.css', import.meta.url)).catch(() => {}); // b
  * @param {{id: string, name: string, picture?: string}} current
  */
 export function pictureField(kind, { id, name, picture }) {
+  const { upload, remove } = LABELS[kind];
   const face = h('span', {});
-  const none = h('button', { class: 'link', type: 'button', onclick: () => show('') }, `Remove ${kind}`);
+  const none = h('button', { class: 'link', type: 'button', onclick: () => show('') }, remove);
   const problem = h('p', { class: 'problem', role: 'alert' });
   const onchange = async () => {
     problem.textContent = '';
     try {
       if (file.files[0]) show(await small(file.files[0], kind === 'logo'));
     } catch {
-      problem.textContent = 'Couldn’t read this image. Try a JPEG or PNG file.';
+      problem.textContent = t('Couldn’t read this image. Try a JPEG or PNG file.');
     }
     file.value = '';
   };
@@ -31,7 +39,7 @@ export function pictureField(kind, { id, name, picture }) {
   const result = {
     /** @type {string | undefined} */
     chosen: undefined,
-    parts: [h('div', { class: 'picture' }, face, h('label', { class: 'link' }, `Upload ${kind}`, file), none), problem],
+    parts: [h('div', { class: 'picture' }, face, h('label', { class: 'link' }, upload, file), none), problem],
   };
   const show = (/** @type {string | undefined} */ chosen) => {
     result.chosen = chosen;

@@ -3,6 +3,7 @@
 import { h } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { dayAt, ownZone, until } from '../shared/format.mjs';
+import { plural, t, tAs } from '../shared/i18n.mjs';
 import { Completion } from '../views/view_complete.mjs';
 import { form } from '../views/view_dialog.mjs';
 import { field, select, toggle } from '../dialogs/controls.mjs';
@@ -11,14 +12,14 @@ import { pictureField } from './picture.mjs';
 
 const HOUR = 3_600_000;
 
-/** @type {Record<string, (now: number) => number | undefined>} when a status expires, by the label of the choice */
+/** @type {Record<string, {label: string, endOf: (now: number) => number | undefined}>} when a status expires */
 const EXPIRIES = {
-  'Don’t clear': () => undefined,
-  '30 minutes': (now) => now + HOUR / 2,
-  '1 hour': (now) => now + HOUR,
-  '4 hours': (now) => now + 4 * HOUR,
-  Today: (now) => dayAt(now, 1),
-  'This week': (now) => dayAt(now, 7 - ((new Date(now).getDay() + 6) % 7)), // until Monday begins
+  never: { label: t('Don’t clear'), endOf: () => undefined },
+  halfHour: { label: plural(30, '{count} minute', '{count} minutes'), endOf: (now) => now + HOUR / 2 },
+  hour: { label: plural(1, '{count} hour', '{count} hours'), endOf: (now) => now + HOUR },
+  fourHours: { label: plural(4, '{count} hour', '{count} hours'), endOf: (now) => now + 4 * HOUR },
+  today: { label: t('Today'), endOf: (now) => dayAt(now, 1) },
+  week: { label: t('This week'), endOf: (now) => dayAt(now, 7 - ((new Date(now).getDay() + 6) % 7)) }, // until Monday
 };
 
 // profile returns the form for the user's own profile.
@@ -26,14 +27,16 @@ export function profile(client) {
   const { me, profiles } = client;
   const known = profiles.of(me);
   const photo = pictureField('photo', { id: me, name: known.name || me, picture: known.picture });
-  const name = field('Display name', `Shown instead of your username, ${me}.`, { value: known.name, autocapitalize: 'words', dir: 'auto', maxlength: 64 });
+  const name = field(t('Display name'), t('Shown instead of your username, {user}.', { user: me }), {
+    value: known.name, autocapitalize: 'words', dir: 'auto', maxlength: 64,
+  });
   const status = profiles.canSetStatus ? statusFields(client) : null;
   const saved = h('span', { class: 'hint', role: 'status' });
-  const el = form('Save', async () => {
+  const el = form(t('Save'), async () => {
     saved.textContent = '';
     await profiles.set({ name: name.input.value.trim(), picture: photo.chosen, ...await status?.changes() });
     status?.markSaved();
-    saved.textContent = 'Saved';
+    saved.textContent = tAs('confirmation', 'Saved');
   }, name.el, ...photo.parts, ...status?.parts ?? [], saved);
   el.classList.add('profile');
   return el;
@@ -47,8 +50,9 @@ export function profile(client) {
 function statusFields({ profiles, me }) {
   const { status = '', status_until: end, hide_time: isHidden } = profiles.detailsOf(me);
   let [isStatusEdited, sharesTime] = [false, undefined];
-  const text = field('Status', '', {
-    value: status, placeholder: 'What’s your status?', maxlength: 100, dir: 'auto', autocapitalize: 'sentences',
+  const text = field(t('Status'), '', {
+    value: status, placeholder: t('What’s your status?'), maxlength: 100, dir: 'auto', autocapitalize: 'sentences',
+    lang: '',
     oninput: () => {
       isStatusEdited = true;
       completion.update();
@@ -57,10 +61,11 @@ function statusFields({ profiles, me }) {
   });
   const completion = new Completion(text.input, [emojiCodes]);
   text.input.after(completion.el);
-  const expiries = { ...end && { [until(end)]: () => end }, ...EXPIRIES };
-  const expiry = select('Clear after', '', Object.keys(expiries).map((label) => [label, label]));
+  const expiries = { ...end && { current: { label: until(end), endOf: () => end } }, ...EXPIRIES };
+  const expiry = select(t('Clear after'), '', Object.entries(expiries).map(([id, { label }]) => [id, label]));
   expiry.input.addEventListener('change', () => { isStatusEdited = true; });
-  const time = toggle('Share my local time', `Shown on your profile. This device’s time zone is ${ownZone()}.`,
+  const time = toggle(t('Share my local time'),
+    t('Shown on your profile. This device’s time zone is {zone}.', { zone: ownZone() }),
     !isHidden, (on) => { sharesTime = on; });
   return {
     parts: [h('div', { class: 'status-fields' }, text.el, expiry.el), time],
@@ -68,7 +73,7 @@ function statusFields({ profiles, me }) {
       let typed = text.input.value.trim();
       if (hasCodes(typed)) typed = withEmoji(typed, await load().catch(() => []));
       text.input.value = typed;
-      const ends = typed ? expiries[expiry.input.value](Date.now()) : undefined;
+      const ends = typed ? expiries[expiry.input.value].endOf(Date.now()) : undefined;
       return {
         ...isStatusEdited && { status: typed, status_until: ends },
         ...sharesTime !== undefined && { hide_time: !sharesTime, time_zone: sharesTime ? ownZone() : undefined },
