@@ -1,5 +1,6 @@
 // What concerns the signed-in user's account: the settings, signing out, and links that were opened in this tab.
 
+import { t } from '../shared/i18n.mjs';
 import { unsubscribe } from '../state/push.mjs';
 import { endSession, isCookie } from '../state/session.mjs';
 import { userOf } from '../state/token.mjs';
@@ -111,7 +112,7 @@ export class AccountLink {
   /** Locks out an intruder. This browser keeps its keys, which may be the only ones to the history. */
   signOutEverywhere = async () => {
     await this.#end(true);
-    this.#leave('You’ve been signed out everywhere. Sign in again to finish securing your account.');
+    this.#leave(t('You’ve been signed out everywhere. Sign in again to finish securing your account.'));
   };
 
   /**
@@ -133,7 +134,7 @@ export class AccountLink {
   onRefused() {
     this.#shell.archive.remove();
     unsubscribe(this.#client).catch(() => {}); // who is signed out from elsewhere is not notified here either
-    this.#session.signedOut(this.#client.connection.welcome ? 'You’ve been signed out. Sign in again to continue.'
-      : 'Your sign-in is invalid or has expired. Sign in again, or contact your administrator.');
+    this.#session.signedOut(this.#client.connection.welcome ? t('You’ve been signed out. Sign in again to continue.')
+      : t('Your sign-in is invalid or has expired. Sign in again, or contact your administrator.'));
   }
 }

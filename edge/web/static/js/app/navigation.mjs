@@ -4,6 +4,7 @@
 import { consoleIn, format as addressOf, isOneTimeAddress, parse as parseAddress } from '../shared/address.mjs';
 import { isVisible } from '../shared/dom.mjs';
 import { clip } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import { neighborOf } from '../state/sections.mjs';
 import { notice, showError } from '../views/view_toasts.mjs';
@@ -86,7 +87,7 @@ export class Navigation {
    */
   go = async (id, message, thread) => {
     if (await this.#shell.client.directory.find(id)) this.open(id, message, thread);
-    else notice('Couldn’t open this conversation. Check your connection, or ask a member to add you.');
+    else notice(t('Couldn’t open this conversation. Check your connection, or ask a member to add you.'));
   };
 
   /**

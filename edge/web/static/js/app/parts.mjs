@@ -1,11 +1,13 @@
 // The parts of the client that are downloaded on demand. Each rejects with a sentence for the user.
 
+import { t } from '../shared/i18n.mjs';
+
 /**
  * Reports a module that can't be downloaded. After an upgrade, the page's version is no longer served.
  * @returns {never}
  */
 function fail() {
-  const message = 'Couldn’t load this part of Parley. Reload the page and try again.';
+  const message = t('Couldn’t load this part of Parley. Reload the page and try again.');
   throw Object.assign(new Error(message), { code: 'download' });
 }
 

@@ -1,6 +1,7 @@
 // Offers to reload a page whose host now serves another version.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { transfer } from '../shared/transfer.mjs';
 import { lastingNotice } from '../views/view_toasts.mjs';
 
@@ -19,6 +20,6 @@ export async function checkForUpgrade() {
   served = latest;
   offer?.remove();
   if (latest === running) return;
-  const reload = h('button', { class: 'link', type: 'button', onclick: () => location.reload() }, 'Reload');
-  offer = lastingNotice('A new version of Parley is available.', reload);
+  const reload = h('button', { class: 'link', type: 'button', onclick: () => location.reload() }, t('Reload'));
+  offer = lastingNotice(t('A new version of Parley is available.'), reload);
 }

@@ -1,7 +1,7 @@
 // The first screen, and the one between conversations: it greets the user, and offers what to read and what to do next.
 
 import { avatar, h, icon, isNarrow, Rows, setText } from '../shared/dom.mjs';
-import { count } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { badgeOf } from '../state/badges.mjs';
 import { roomIcon } from './view_sections.mjs';
 
@@ -25,7 +25,7 @@ const RECOUNT_PER_MEMBER = 50; // ms
 export class WelcomeView {
   #client;
   #places;
-  #title = h('h2', { id: 'welcome-title', dir: 'auto' });
+  #title = h('h2', { id: 'welcome-title' });
   #summary = h('p', {});
   #suggested;
   #rows;
@@ -47,22 +47,22 @@ export class WelcomeView {
       make: (/** @type {ReturnType<typeof faceOf>} */ face) => {
         const { key, title, user, picture } = face;
         const symbol = user ? avatar(user, 'person', '', { name: title, picture }) : roomIcon(face);
-        return tile(symbol, title, face.detail, () => on.open(key), face.isEncrypted);
+        return tile(symbol, title, face.detail, () => on.open(key), face.isEncrypted, face.isTopic);
       },
     });
-    this.#suggested = h('div', { class: 'suggested' }, h('h3', {}, 'Jump in'), list);
+    this.#suggested = h('div', { class: 'suggested' }, h('h3', {}, t('Jump in')), list);
     /** @type {(name: string, title: string, detail: string, onclick: () => void) => HTMLElement} */
     const step = (name, ...rest) => tile(h('span', { class: 'avatar step' }, icon(name)), ...rest);
-    this.#profile = step('smile', 'Set up your profile', 'Add your name and a photo.', on.editProfile);
+    this.#profile = step('smile', t('Set up your profile'), t('Add your name and a photo.'), on.editProfile);
     this.el = h('section', { class: 'welcome', 'aria-labelledby': this.#title.id },
       h('div', {},
         h('header', {}, this.#title, this.#summary),
         this.#suggested,
-        h('div', {}, h('h3', {}, 'Next steps'), h('ul', {},
-          step('search', 'Find a room', 'See what your team is talking about.', on.browse),
-          step('plus', 'Create a room', 'Give a project or topic its own place.', on.createRoom),
-          step('thread', 'Send a direct message', 'Talk one-on-one, or in a small group.', on.write),
-          on.invite && step('invite', 'Invite your team', 'Share a link to bring people in.', on.invite),
+        h('div', {}, h('h3', {}, t('Next steps')), h('ul', {},
+          step('search', t('Find a room'), t('See what your team is talking about.'), on.browse),
+          step('plus', t('Create a room'), t('Give a project or topic its own place.'), on.createRoom),
+          step('thread', t('Send a direct message'), t('Talk one-on-one, or in a small group.'), on.write),
+          on.invite && step('invite', t('Invite your team'), t('Share a link to bring people in.'), on.invite),
           this.#profile))));
     isNarrow.addEventListener('change', () => client.on.changed());
   }
@@ -96,7 +96,7 @@ export class WelcomeView {
     const { name, picture } = profiles.of(me);
     const unread = all.map((c) => ({ c, ...badgeOf(client, c) })).filter(({ isBold }) => isBold)
       .sort((a, b) => Math.sign(b.count) - Math.sign(a.count)).map(({ c }) => c);
-    setText(this.#title, `Welcome, ${name || me}`);
+    setText(this.#title, t('Welcome, {name}', { name: name || me }));
     setText(this.#summary, summarize(all.length, unread.length));
     const shown = [...new Set([...unread, ...all])].slice(0, SUGGESTED);
     for (const c of shown) if (c.isCountStale) this.#recount(c);
@@ -111,9 +111,12 @@ export class WelcomeView {
  * @param {number} unread those that are bold
  */
 function summarize(all, unread) {
-  if (all === 0) return 'Parley is where your team talks, wherever they are. Here’s how to get started.';
-  if (unread > 0) return `You have unread messages in ${count(unread, 'conversation')}.`;
-  return 'Pick a conversation, or start a new one.';
+  if (all === 0) return t('Parley is where your team talks, wherever they are. Here’s how to get started.');
+  if (unread > 0) {
+    return plural(unread, 'You have unread messages in {count} conversation.',
+      'You have unread messages in {count} conversations.');
+  }
+  return t('Pick a conversation, or start a new one.');
 }
 
 /**
@@ -124,13 +127,14 @@ function summarize(all, unread) {
 function faceOf(client, c) {
   const user = c.person(client.me);
   const { messages, mentions, more } = client.countsOf(c);
-  let detail = c.isOneToOne ? 'Direct message' : c.topic || count(c.count, 'member');
-  if (mentions > 0) detail = count(mentions, 'mention');
-  else if (more) detail = 'New messages';
-  else if (messages > 0) detail = count(messages, 'new message');
+  let detail = c.isOneToOne ? t('Direct message') : c.topic || plural(c.count, '{count} member', '{count} members');
+  if (mentions > 0) detail = plural(mentions, '{count} mention', '{count} mentions');
+  else if (more) detail = t('New messages');
+  else if (messages > 0) detail = plural(messages, '{count} new message', '{count} new messages');
+  const isTopic = detail === c.topic;
   const picture = user && client.profiles.of(user).picture;
   const { isGroup, isPublic, isEncrypted } = c;
-  return { key: c.id, title: client.title(c), user, picture, isGroup, isPublic, isEncrypted, detail };
+  return { key: c.id, title: client.title(c), user, picture, isGroup, isPublic, isEncrypted, detail, isTopic };
 }
 
 /**
@@ -139,8 +143,10 @@ function faceOf(client, c) {
  * @param {string} detail
  * @param {() => void} onclick
  * @param {boolean} [isEncrypted]
+ * @param {boolean} [isTopic] whether the detail is a room's topic, which can be in any language
  */
-function tile(symbol, title, detail, onclick, isEncrypted = false) {
+function tile(symbol, title, detail, onclick, isEncrypted = false, isTopic = false) {
   return h('li', {}, h('button', { class: 'tile', type: 'button', onclick },
-    symbol, h('bdi', { class: isEncrypted && 'encrypted' }, title), h('bdi', { class: 'hint' }, detail)));
+    symbol, h('bdi', { class: isEncrypted && 'encrypted' }, title),
+    h('bdi', { class: 'hint', lang: isTopic && '' }, detail)));
 }
