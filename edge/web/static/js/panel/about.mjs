@@ -1,7 +1,8 @@
 // The About tab: what a conversation is, and what the user can do with it as a whole.
 
 import { avatar, h, Rows } from '../shared/dom.mjs';
-import { count, regionClass } from '../shared/format.mjs';
+import { regionClass } from '../shared/format.mjs';
+import { plural, t, tAs } from '../shared/i18n.mjs';
 import { peerOf } from '../state/calls.mjs';
 import { listed } from '../state/items.mjs';
 import { hasRegions } from '../state/settings.mjs';
@@ -43,31 +44,33 @@ function roomParts(client, c, on) {
   const archive = () => client.rooms.configure(c, { archived: !c.isArchived });
   const leaveSigned = () => client.encrypted.load().then(({ screens }) => screens.removeMember(c, client.me, false))
     .then((hasLeft) => hasLeft && on.left(), (error) => client.on.notice(error.message));
-  const leave = () => confirm('Leave this room?', [
-    c.isPublic ? 'You can join again while it’s public.' : 'To come back, you’ll need to be added or invited.',
+  const leave = () => confirm(t('Leave this room?'), [
+    c.isPublic ? t('You can join again while it’s public.') : t('To come back, you’ll need to be added or invited.'),
     c.people.some((/** @type {any} */ { user }) => user.startsWith(`${client.me}:`) && client.profiles.of(user).bot)
-      && ' Your webhooks and bots will stop working here.',
-  ], 'Leave room', () => remove(client, c, on));
+      && ` ${t('Your webhooks and bots will stop working here.')}`,
+  ], t('Leave room'), () => remove(client, c, on));
   return [
-    identity([c.id, 'room', '', { name: title }], title, c.topic),
+    identity([c.id, 'room', '', { name: title }], title, c.topic, ''),
     facts([
-      ['Access', c.isPublic ? 'Public. Anyone can find and join this room.' : 'Private. Members add or invite others.'],
-      ['Posting', c.isArchived ? 'Nobody. This room is archived.' : c.isAnnouncement ? 'Owners only' : 'All members'],
-      [owners.length === 1 ? 'Owner' : 'Owners',
+      [t('Access'), c.isPublic
+        ? t('Public. Anyone can find and join this room.')
+        : t('Private. Members add or invite others.')],
+      [t('Posting'),
+        c.isArchived ? t('Nobody. This room is archived.') : c.isAnnouncement ? t('Owners only') : t('All members')],
+      [plural(owners.length, 'Owner', 'Owners'),
         listed(owners.map((/** @type {any} */ { user }) => client.profiles.name(user)))],
       retention(c),
-      ['Storage', c.zone && `Messages and files are stored only in the ${c.zone} zone. Only people whose home region `
-        + 'is there can join, and push and email notifications don’t show previews.'],
+      [t('Storage'), c.zone && t('Messages and files are stored only in the {zone} zone. Only people whose home '
+        + 'region is there can join, and push and email notifications don’t show previews.', { zone: c.zone })],
     ]),
-    c.isOwned && action('Edit…', 'Change the name, the topic, and who can join and post.', () => editRoom(client, c)),
-    action('Leave…', 'Stop getting this room’s messages.', c.isEncrypted ? leaveSigned : leave),
-    c.isOwned && {
-      ...(c.isArchived
-        ? action('Unarchive', 'Unarchive this room to post or edit its details.', archive)
-        : action('Archive', 'Make this room read-only. Members can still read and search it.', archive)),
-      key: 'archive',
-    },
-    c.isOwned && action('Delete…', 'Permanently delete this room and all of its messages and files.',
+    c.isOwned && action('edit', t('Edit…'), t('Change the name, the topic, and who can join and post.'),
+      () => editRoom(client, c)),
+    action('leave', t('Leave…'), t('Stop getting this room’s messages.'), c.isEncrypted ? leaveSigned : leave),
+    c.isOwned && (c.isArchived
+      ? action('archive', t('Unarchive'), t('Unarchive this room to post or edit its details.'), archive)
+      : action('archive', tAs('verb', 'Archive'), t('Make this room read-only. Members can still read and search it.'),
+        archive)),
+    c.isOwned && action('delete', t('Delete…'), t('Permanently delete this room and all of its messages and files.'),
       () => confirmDelete(client, c), 'destructive'),
   ];
 }
@@ -81,9 +84,10 @@ function roomParts(client, c, on) {
 function groupParts(client, c, on) {
   const title = client.title(c);
   return [
-    identity([c.id, 'room', '', { name: title }], title, 'Group message'),
+    identity([c.id, 'room', '', { name: title }], title, t('Group message')),
     facts([
-      ['Access', `Only these ${c.count} people. To include someone else, start a new conversation.`],
+      [t('Access'), plural(c.count, 'Only these {count} people. To include someone else, start a new conversation.',
+        'Only these {count} people. To include someone else, start a new conversation.')],
       retention(c),
     ]),
     hide(client, c, on),
@@ -108,22 +112,21 @@ function personParts(client, c, on) {
   };
   return [
     identity([user, 'person', presence, { name, picture: client.profiles.of(user).picture }], client.title(c),
-      other ? PRESENCE[presence] : 'Only you can see these messages.'),
+      other ? PRESENCE[presence] : t('Only you can see these messages.')),
     facts([
-      ['Username', user],
-      ['Status', client.profiles.statusOf(user)],
-      ['Time', client.profiles.localTimeOf(user)],
-      ['Home region', hasRegions() && home, regionClass(home ?? '')],
+      [t('Username'), user],
+      [t('Status'), client.profiles.statusOf(user), '', ''],
+      [t('Time'), client.profiles.localTimeOf(user)],
+      [t('Home region'), hasRegions() && home, regionClass(home ?? '')],
       retention(c),
     ]),
-    Boolean(peerOf(client, c)) && action('Connect', 'Send files of any size directly between your devices.', connect),
+    Boolean(peerOf(client, c))
+      && action('connect', t('Connect'), t('Send files of any size directly between your devices.'), connect),
     hide(client, c, on),
-    Boolean(other) && {
-      ...(c.blocked
-        ? action('Unblock', `You blocked ${name}.`, block)
-        : action('Block', `Stop direct messages and notifications from ${name}.`, block, 'destructive')),
-      key: 'block',
-    },
+    Boolean(other) && (c.blocked
+      ? action('block', t('Unblock'), t('You blocked {name}.', { name }), block)
+      : action('block', t('Block'), t('Stop direct messages and notifications from {name}.', { name }), block,
+        'destructive')),
   ];
 }
 
@@ -134,9 +137,10 @@ function personParts(client, c, on) {
  * @param {Actions} on
  */
 function hide(client, c, on) {
-  const ask = () => confirm('Hide this conversation?', ['Its messages are kept, and it comes back with the next one.'],
-    'Hide conversation', () => remove(client, c, on));
-  return action('Hide…', 'Remove this conversation from your list.', ask);
+  const ask = () => confirm(t('Hide this conversation?'),
+    [t('Its messages are kept, and it comes back with the next one.')],
+    t('Hide conversation'), () => remove(client, c, on));
+  return action('hide', t('Hide…'), t('Remove this conversation from your list.'), ask);
 }
 
 /**
@@ -154,36 +158,41 @@ async function remove(client, c, on) {
  * @param {Parameters<typeof avatar>} face
  * @param {string} title
  * @param {string} [below]
+ * @param {string} [lang] of the text below: empty if a user wrote it
  * @returns {Part}
  */
-function identity(face, title, below) {
+function identity(face, title, below, lang) {
   const draw = () => h('div', { class: 'summary' },
-    avatar(...face), h('h3', { dir: 'auto' }, title), below && h('p', { dir: 'auto' }, below));
+    avatar(...face), h('h3', { dir: 'auto' }, title), below && h('p', { dir: 'auto', lang }, below));
   return { key: 'identity', shows: [face, title, below], draw };
 }
 
 /**
- * @param {string[][]} all each a term, its value unless that is unknown, and perhaps the value's class
+ * @param {string[][]} all each a term, its value unless that is unknown, and perhaps the value's class and language
  * @returns {Part}
  */
 function facts(all) {
   const draw = () => h('dl', { class: 'facts' }, all.filter(([, value]) => value)
-    .map(([term, value, style]) => h('div', {}, h('dt', {}, term), h('dd', { class: style }, h('bdi', {}, value)))));
+    .map(([term, value, style, lang]) => h('div', {},
+      h('dt', {}, term), h('dd', { class: style, lang }, h('bdi', {}, value)))));
   return { key: 'facts', shows: all, draw };
 }
 
 /** @param {Conversation} c */
 function retention({ retentionDays: days }) {
-  return ['History', days ? `Messages are deleted after ${count(days, 'day')}.` : ''];
+  const text = days && plural(days, 'Messages are deleted after {count} day.',
+    'Messages are deleted after {count} days.');
+  return [t('History'), text || ''];
 }
 
 /**
+ * @param {string} key
  * @param {string} label
  * @param {string} hint
  * @param {() => unknown} work
  * @param {string[]} classes
  * @returns {Part}
  */
-function action(label, hint, work, ...classes) {
-  return { key: label, shows: [label, hint], draw: () => actionRow(label, hint, work, ...classes) };
+function action(key, label, hint, work, ...classes) {
+  return { key, shows: [label, hint], draw: () => actionRow(label, hint, work, ...classes) };
 }

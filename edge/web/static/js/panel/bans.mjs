@@ -2,6 +2,7 @@
 
 import { h, Rows } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { listEnd } from './parts.mjs';
 
@@ -34,13 +35,15 @@ export function bans(client, c) {
       { key: user, owner: by === '@admin' ? '' : client.profiles.name(by), at: when(ts) }),
     make: (/** @type {{key: string, owner: string, at: string}} */ { key: user, owner, at }) => h('li', {},
       h('span', { class: 'member' },
-        h('strong', {}, user), h('span', { class: 'meta' }, `By ${owner || 'an administrator'} · ${at}`)),
+        h('strong', {}, user), h('span', { class: 'meta' }, owner
+          ? t('By {name} · {date}', { name: owner, date: at })
+          : t('By an administrator · {date}', { date: at }))),
       owner && h('button', {
-        class: 'link', type: 'button', 'aria-label': `Unban ${user}`, onclick: () => unban(user),
-      }, 'Unban')),
+        class: 'link', type: 'button', 'aria-label': t('Unban {name}', { name: user }), onclick: () => unban(user),
+      }, t('Unban'))),
   });
   const end = listEnd(lookup);
-  const el = h('section', {}, h('h3', {}, 'Banned'), list, end.el);
+  const el = h('section', {}, h('h3', {}, t('Banned')), list, end.el);
   const load = () => lookup.query !== null && c.isOwned && lookup.reload();
   return {
     el,

@@ -2,6 +2,7 @@
 
 import { detailsAddress, detailsIn, format as addressOf } from '../shared/address.mjs';
 import { h, iconButton, isVisible, loadStyles, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Tabs } from '../dialogs/tabs.mjs';
 import { aboutTab } from './about.mjs';
 import { filesTab } from './files.mjs';
@@ -33,17 +34,17 @@ import { pinsTab } from './pins.mjs';
 
 /** @type {{id: string, label: string, make: MakeTab, isFor?: (c: Conversation) => boolean}[]} */
 const TABS = [
-  { id: 'about', label: 'About', make: aboutTab },
-  { id: 'members', label: 'Members', make: membersTab, isFor: (c) => !c.isOneToOne },
-  { id: 'pins', label: 'Pins', make: pinsTab },
-  { id: 'files', label: 'Files', make: filesTab },
-  { id: 'integrations', label: 'Integrations', make: integrationsTab, isFor: (c) => !c.direct && !c.isEncrypted },
-  { id: 'encryption', label: 'Encryption', make: encryptionTab, isFor: (c) => c.isEncrypted },
+  { id: 'about', label: t('About'), make: aboutTab },
+  { id: 'members', label: t('Members'), make: membersTab, isFor: (c) => !c.isOneToOne },
+  { id: 'pins', label: t('Pins'), make: pinsTab },
+  { id: 'files', label: t('Files'), make: filesTab },
+  { id: 'integrations', label: t('Integrations'), make: integrationsTab, isFor: (c) => !c.direct && !c.isEncrypted },
+  { id: 'encryption', label: t('Encryption'), make: encryptionTab, isFor: (c) => c.isEncrypted },
 ];
 
 /** @type {MakeTab} Its content is downloaded with the rest of encryption. */
 function encryptionTab(client, c) {
-  const el = h('div', {}, h('p', { class: 'hint' }, 'Loading…'));
+  const el = h('div', {}, h('p', { class: 'hint' }, t('Loading…')));
   let update = () => {};
   client.encrypted.load().then(({ screens }) => {
     update = screens.fillTab(el, c);
@@ -131,13 +132,13 @@ class Panel {
     /** @type {HTMLElement} */
     this.el = h('aside', {
       class: 'details',
-      'aria-label': 'Details',
+      'aria-label': t('Details'),
       onkeydown: this.#key.bind(this),
       onfocusin: () => { this.#focused = document.activeElement; },
     },
     h('header', {},
-      h('div', { class: 'conversation-title' }, h('h2', {}, 'Details'), this.#subtitle),
-      iconButton('close', 'Close details', () => this.#on.close())),
+      h('div', { class: 'conversation-title' }, h('h2', {}, t('Details')), this.#subtitle),
+      iconButton('close', t('Close details'), () => this.#on.close())),
     this.#tabs.list, this.#tabs.panel);
     this.#subtitle.classList.toggle('encrypted', c.isEncrypted);
     place.append(this.el);

@@ -2,6 +2,7 @@
 
 import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { bytes, when } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { mediaKind } from '../shared/media.mjs';
 import { idOf } from '../state/log.mjs';
 import { open, picture, shownName } from '../views/view_files.mjs';
@@ -14,8 +15,8 @@ import { listEnd, placeholder, searchField } from './parts.mjs';
 
 const SHORTFALLS = {
   '': '',
-  off: 'Search is turned off, so only the files in loaded messages are listed.',
-  incomplete: 'Some files may be missing. We’ll keep trying.',
+  off: t('Search is turned off, so only the files in loaded messages are listed.'),
+  incomplete: t('Some files may be missing. We’ll keep trying.'),
 };
 
 /** @type {MakeTab} */
@@ -23,12 +24,12 @@ export function filesTab(client, c, on) {
   const files = new FileList(client, c);
   const { lookup } = files;
   const url = (/** @type {string} */ conv, /** @type {File} */ file) => client.files.source(conv, file);
-  const search = searchField('Search files', () => {
+  const search = searchField(t('Search files'), () => {
     lookup.search(search.value.trim());
     client.on.changed();
   });
-  const none = placeholder('No files yet', 'Files and images that are shared here will appear in this list.');
-  const list = h('ul', { class: 'members shared-files', 'aria-label': 'Files' });
+  const none = placeholder(t('No files yet'), t('Files and images that are shared here will appear in this list.'));
+  const list = h('ul', { class: 'members shared-files', 'aria-label': t('Files') });
   const end = listEnd(lookup);
 
   /** @param {{file: File, id: string, sender: string, at: string, warning: Message['warning']}} face */
@@ -43,11 +44,11 @@ export function filesTab(client, c, on) {
     return h('li', {},
       isPicture ? picture(c.id, file, url) : h('span', { class: 'tile' }, icon('file')),
       h('span', { class: 'member' },
-        h('button', { class: 'name', type: 'button', onclick }, h('bdi', {}, name)),
+        h('button', { class: 'name', type: 'button', onclick }, h('bdi', { lang: '' }, name)),
         h('span', { class: 'meta' }, h('span', {}, bytes(file.size), ' · ', h('bdi', {}, sender), ' · ', at)),
         remarks({ warning }),
         problem),
-      iconButton('thread', `Show ${name} in the conversation`, () => on.go(c.id, id)));
+      iconButton('thread', t('Show {file} in the conversation', { file: name }), () => on.go(c.id, id)));
   }
 
   const rows = new Rows(list, {
@@ -69,7 +70,7 @@ export function filesTab(client, c, on) {
       rows.update(entries);
       list.hidden = isEmpty;
       none.hidden = !isEmpty || Boolean(lookup.query || lookup.isLoading || lookup.error || shortfall);
-      end.update({ isEmpty, note: SHORTFALLS[shortfall] || (isEmpty && lookup.query ? 'No files found' : '') });
+      end.update({ isEmpty, note: SHORTFALLS[shortfall] || (isEmpty && lookup.query ? t('No files found') : '') });
     },
     load: () => lookup.refresh(),
     onEvent: (event) => files.onEvent(event),

@@ -3,6 +3,7 @@
 import { copy } from '../shared/clipboard.mjs';
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { actionRow, field, select } from '../dialogs/controls.mjs';
@@ -15,9 +16,10 @@ import { confirm, listEnd, placeholder } from './parts.mjs';
 
 /**
  * @typedef {{bot: Bot, name: string, picture: string, creator: string, canRevoke: boolean, canRenew: boolean}} Face
+ *   creator is empty for the user's own bot
  */
 
-const KINDS = { write: 'Webhook · Can post', read: 'Bot · Can read', both: 'Bot · Can read and post' };
+const KINDS = { write: t('Webhook · Can post'), read: t('Bot · Can read'), both: t('Bot · Can read and post') };
 const EXAMPLE = '\'{"text": "Hello!"}\'';
 
 /** @type {MakeTab} */
@@ -26,11 +28,12 @@ export function integrationsTab(client, c) {
   const lookup = new Lookup(client, async () => ({ results: await listBots(client, c.id) }));
   const load = () => lookup.refresh();
   const adding = h('div', {},
-    actionRow('Add webhook', 'Post from any service that supports Slack’s incoming webhooks.',
+    actionRow(t('Add webhook'), t('Post from any service that supports Slack’s incoming webhooks.'),
       () => addWebhook(client, c.id, load)),
-    actionRow('Add bot', 'Give a script a token for the API, limited to this room.', () => addBot(client, c.id, load)));
-  const none = placeholder('No webhooks or bots', 'Room owners can connect other services to this room.');
-  const list = h('ul', { class: 'members', 'aria-label': 'Webhooks and bots' });
+    actionRow(t('Add bot'), t('Give a script a token for the API, limited to this room.'),
+      () => addBot(client, c.id, load)));
+  const none = placeholder(t('No webhooks or bots'), t('Room owners can connect other services to this room.'));
+  const list = h('ul', { class: 'members', 'aria-label': t('Webhooks and bots') });
   const end = listEnd(lookup);
   const rows = new Rows(list, {
     face: (/** @type {Bot} */ bot) => ({
@@ -38,7 +41,7 @@ export function integrationsTab(client, c) {
       bot,
       name: client.profiles.name(bot.user),
       picture: client.profiles.of(bot.user).picture,
-      creator: creatorOf(bot) === client.me ? 'you' : client.profiles.name(creatorOf(bot)),
+      creator: creatorOf(bot) === client.me ? '' : client.profiles.name(creatorOf(bot)),
       canRevoke: c.isOwned,
       canRenew: Boolean(bot.suspended) && creatorOf(bot) === client.me,
     }),
@@ -66,30 +69,36 @@ export function integrationsTab(client, c) {
  * @param {() => void} renew
  */
 function row({ bot, name, picture, creator, canRevoke, canRenew }, revoke, renew) {
-  const label = bot.shared ? 'Remove' : 'Revoke';
-  const secret = bot.access === 'write' ? 'URL' : 'token';
-  const consequence = bot.shared
-    ? 'It will lose access to this room, and keep working in others.'
-    : `Its ${secret} will stop working, and its messages will stay. This can’t be undone.`;
-  const onclick = () => confirm(`${label} ${name}?`, [consequence], label, revoke);
+  const label = bot.shared ? t('Remove') : t('Revoke');
+  const revoked = bot.access === 'write'
+    ? t('Its URL will stop working, and its messages will stay. This can’t be undone.')
+    : t('Its token will stop working, and its messages will stay. This can’t be undone.');
+  const consequence = bot.shared ? t('It will lose access to this room, and keep working in others.') : revoked;
+  const question = bot.shared ? t('Remove {name}?', { name }) : t('Revoke {name}?', { name });
+  const fullLabel = bot.shared ? t('Remove {name}', { name }) : t('Revoke {name}', { name });
+  const onclick = () => confirm(question, [consequence], label, revoke);
+  const date = when(bot.created);
+  const created = creator
+    ? rich('Created by {name} · {date}', { name: h('bdi', {}, creator), date })
+    : t('Created by you · {date}', { date });
   return h('li', {},
     avatar(bot.user, 'room', '', { name, picture }),
     h('span', { class: 'member' },
       h('strong', {}, h('bdi', {}, name)),
       h('span', { class: 'meta' }, describeAccess(bot)),
-      h('span', { class: 'meta' }, h('span', {}, 'Created by ', h('bdi', {}, creator), ` · ${when(bot.created)}`))),
+      h('span', { class: 'meta' }, h('span', {}, created))),
     canRenew
-      && h('button', { class: 'link', type: 'button', 'aria-label': `New token: ${name}`, onclick: renew },
-        'New token'),
+      && h('button', { class: 'link', type: 'button', 'aria-label': t('New token: {name}', { name }), onclick: renew },
+        t('New token')),
     canRevoke
-      && h('button', { class: 'link danger', type: 'button', 'aria-label': `${label} ${name}`, onclick }, label));
+      && h('button', { class: 'link danger', type: 'button', 'aria-label': fullLabel, onclick }, label));
 }
 
 /**
  * Returns what a bot is and can do.
  * @param {Bot} bot
  */
-export const describeAccess = (bot) => KINDS[bot.access ?? 'both'] + (bot.suspended ? ' · Suspended' : '');
+export const describeAccess = (bot) => KINDS[bot.access ?? 'both'] + (bot.suspended ? ` · ${t('Suspended')}` : '');
 
 /**
  * Asks whether to give one of the user's suspended bots a new token, and shows it.
@@ -98,16 +107,16 @@ export const describeAccess = (bot) => KINDS[bot.access ?? 'both'] + (bot.suspen
  * @param {(renewed: Bot) => void} onRenewed
  */
 export function renewToken(client, { name }, onRenewed) {
-  const box = dialog(`Resume ${name}?`, form('Create token', async () => {
+  const box = dialog(t('Resume {name}?', { name }), form(t('Create token'), async () => {
     const { token, ...bot } = await client.request({ t: 'renew_bot', name });
     box.close();
     onRenewed(bot);
-    if (bot.access === 'write' && bot.convs?.length === 1) revealWebhook('Webhook resumed', bot.convs[0], token);
+    if (bot.access === 'write' && bot.convs?.length === 1) revealWebhook(t('Webhook resumed'), bot.convs[0], token);
     else {
-      reveal('Bot resumed', 'Token', token, 'Anyone who has it can act as this bot.',
+      reveal(t('Bot resumed'), t('Token'), token, t('Anyone who has it can act as this bot.'),
         `curl -H 'Authorization: Bearer ${token}' '${location.origin}/v1/conversations'`);
     }
-  }, h('p', {}, 'It will work again in its rooms, once you switch its service to the new token or URL.')));
+  }, h('p', {}, t('It will work again in its rooms, once you switch its service to the new token or URL.'))));
 }
 
 /**
@@ -117,7 +126,7 @@ export function renewToken(client, { name }, onRenewed) {
  */
 function revealWebhook(title, conv, token) {
   const url = `${location.origin}/v1/hooks/${conv}/${token}`;
-  reveal(title, 'Webhook URL', url, 'Anyone who has it can post in this room.', `curl -d ${EXAMPLE} '${url}'`);
+  reveal(title, t('Webhook URL'), url, t('Anyone who has it can post in this room.'), `curl -d ${EXAMPLE} '${url}'`);
 }
 
 /**
@@ -126,10 +135,10 @@ function revealWebhook(title, conv, token) {
  * @param {() => void} onCreated
  */
 function addWebhook(client, conv, onCreated) {
-  askForName('Add a webhook', [], async (name) => {
+  askForName(t('Add a webhook'), [], async (name) => {
     const token = await createBot(client, conv, name, 'write');
     onCreated();
-    return () => revealWebhook('Webhook created', conv, token);
+    return () => revealWebhook(t('Webhook created'), conv, token);
   });
 }
 
@@ -139,15 +148,15 @@ function addWebhook(client, conv, onCreated) {
  * @param {() => void} onCreated
  */
 function addBot(client, conv, onCreated) {
-  const access = select('Access', 'Reading includes the room’s history.',
-    [['', 'Read and post'], ['read', 'Read only']]);
-  askForName('Add a bot', [access.el], async (name) => {
+  const access = select(t('Access'), t('Reading includes the room’s history.'),
+    [['', t('Read and post')], ['read', t('Read only')]]);
+  askForName(t('Add a bot'), [access.el], async (name) => {
     const isReadOnly = access.input.value === 'read';
     const token = await createBot(client, conv, name, isReadOnly ? 'read' : undefined);
     const options = `-H 'Authorization: Bearer ${token}'${isReadOnly ? '' : ` -d ${EXAMPLE}`}`;
     onCreated();
-    return () => reveal('Bot created', 'Token', token,
-      `Anyone who has it can read ${isReadOnly ? '' : 'and post in '}this room.`,
+    return () => reveal(t('Bot created'), t('Token'), token,
+      isReadOnly ? t('Anyone who has it can read this room.') : t('Anyone who has it can read and post in this room.'),
       `curl ${options} '${location.origin}/v1/conversations/${conv}/messages'`);
   });
 }
@@ -158,14 +167,14 @@ function addBot(client, conv, onCreated) {
  * @param {(name: string) => Promise<() => void>} create resolves with what follows the dialog
  */
 function askForName(title, fields, create) {
-  const name = field('Name', 'Shown on its messages.', { autofocus: true, dir: 'auto', maxlength: 64 });
-  const box = dialog(title, form('Create', async () => {
+  const name = field(t('Name'), t('Shown on its messages.'), { autofocus: true, dir: 'auto', maxlength: 64 });
+  const box = dialog(title, form(t('Create'), async () => {
     const entered = name.input.value.trim();
-    if (!entered) throw new Error('Enter a name.');
+    if (!entered) throw new Error(t('Enter a name.'));
     const next = await create(entered);
     box.close();
     next();
-  }, name.el, ...fields, h('p', { class: 'hint' }, 'It stops working if you leave this room.')));
+  }, name.el, ...fields, h('p', { class: 'hint' }, t('It stops working if you leave this room.'))));
 }
 
 /**
@@ -178,15 +187,15 @@ function askForName(title, fields, create) {
  */
 function reveal(title, label, secret, warning, example) {
   const status = h('p', { class: 'hint', role: 'status' });
-  const { el, input } = field(label, `Copy it now, because it won’t be shown again. ${warning}`, {
-    value: secret, readonly: true, onfocus: () => input.select(),
+  const { el, input } = field(label, `${t('Copy it now, because it won’t be shown again.')} ${warning}`, {
+    value: secret, readonly: true, dir: 'ltr', onfocus: () => input.select(),
   });
   const onclick = async () => setText(status, await copy(secret));
   const box = dialog(title, el,
-    h('div', { class: 'field' }, h('h3', {}, 'Try it'), h('pre', { class: 'example' }, example)),
+    h('div', { class: 'field' }, h('h3', {}, t('Try it')), h('pre', { class: 'example', dir: 'ltr' }, example)),
     h('div', { class: 'secret-actions' }, status,
-      h('button', { class: 'secondary', type: 'button', onclick: () => box.close() }, 'Done'),
-      h('button', { class: 'primary', type: 'button', autofocus: true, onclick }, 'Copy')));
+      h('button', { class: 'secondary', type: 'button', onclick: () => box.close() }, t('Done')),
+      h('button', { class: 'primary', type: 'button', autofocus: true, onclick }, t('Copy'))));
   box.addEventListener('click', (/** @type {Event} */ event) => { // a stray click beside the dialog must not lose it
     if (event.target === box) event.stopImmediatePropagation();
   }, { capture: true });

@@ -2,7 +2,8 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
-import { count, when } from '../shared/format.mjs';
+import { when } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { listed } from '../state/items.mjs';
 import { twice } from '../dialogs/controls.mjs';
 
@@ -28,21 +29,22 @@ export function inviteLinks(client, c) {
     type: 'button',
     onclick: () => act(async () => {
       const { url } = await client.request({ t: 'invite', conv: c.id });
-      const admission = c.isEncrypted ? ' They can read messages once a member admits them.' : '';
-      setText(status, await copy(url, `Link copied. Anyone with the link can join this room.${admission}`));
+      const admission = c.isEncrypted ? ` ${t('They can read messages once a member admits them.')}` : '';
+      setText(status, await copy(url, t('Link copied. Anyone with the link can join this room.') + admission));
     }),
-  }, 'Create link');
-  const el = h('section', {}, h('header', {}, h('h3', {}, 'Invite links'), create), list, status, problem);
+  }, t('Create link'));
+  const el = h('section', {}, h('header', {}, h('h3', {}, t('Invite links')), create), list, status, problem);
 
   /** @param {Invitation} invitation */
   function row({ token, url, uses, used = 0, expires }) {
     const revoke = () => act(() => client.request({ t: 'uninvite', conv: c.id, token }));
     return h('li', {},
       h('span', { class: 'member' },
-        h('span', { class: 'address', title: url }, url),
-        h('span', { class: 'meta' }, `${used} of ${count(uses, 'use')} · Expires ${when(expires)}`)),
-      h('button', { class: 'link', type: 'button', onclick: async () => setText(status, await copy(url)) }, 'Copy'),
-      h('button', { class: 'link danger', type: 'button', onclick: twice(revoke) }, 'Revoke'));
+        h('span', { class: 'address', title: url, dir: 'ltr' }, url),
+        h('span', { class: 'meta' }, plural(uses, '{used} of {count} use · Expires {date}',
+          '{used} of {count} uses · Expires {date}', { used, date: when(expires) }))),
+      h('button', { class: 'link', type: 'button', onclick: async () => setText(status, await copy(url)) }, t('Copy')),
+      h('button', { class: 'link danger', type: 'button', onclick: twice(revoke) }, t('Revoke')));
   }
 
   async function load() {
@@ -51,7 +53,8 @@ export function inviteLinks(client, c) {
     list.replaceChildren(...(invitations ?? []).map(row));
     if (hadFocus) create.focus();
     if (unreachable.length === 0) return;
-    setText(status, `Links created in ${listed(unreachable)} can’t be shown right now. Try again later.`);
+    const regions = listed(unreachable);
+    setText(status, t('Links created in {regions} can’t be shown right now. Try again later.', { regions }));
   }
 
   /** @param {() => Promise<void>} work */

@@ -1,12 +1,13 @@
 // What the tabs of the details panel have in common.
 
 import { h, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 
 /** @import { Lookup } from '../state/lookup.mjs' */
 
 /** @type {Record<string, string>} */
-export const PRESENCE = { online: 'Online', away: 'Away' };
+export const PRESENCE = { online: t('Online'), away: t('Away') };
 
 /**
  * Asks before something that is hard to undo. The focus starts on the button that closes the question.
@@ -51,14 +52,14 @@ export function placeholder(title, hint) {
  */
 export function listEnd(lookup, onMore = () => lookup.loadMore()) {
   const status = h('p', { class: 'hint', role: 'status' });
-  const retry = h('button', { class: 'link', type: 'button', onclick: () => lookup.reload() }, 'Try again');
-  const more = h('button', { class: 'link', type: 'button', onclick: onMore }, 'Show more');
+  const retry = h('button', { class: 'link', type: 'button', onclick: () => lookup.reload() }, t('Try again'));
+  const more = h('button', { class: 'link', type: 'button', onclick: onMore }, t('Show more'));
   return {
     el: h('div', { class: 'list-end' }, status, retry, more),
     /** @param {{isEmpty: boolean, note?: string, hasMore?: boolean}} list */
     update({ isEmpty, note = '', hasMore = lookup.hasMore }) {
       lookup.retryMissing();
-      setText(status, lookup.isLoading && isEmpty ? 'Loading…' : lookup.error || note);
+      setText(status, lookup.isLoading && isEmpty ? t('Loading…') : lookup.error || note);
       retry.hidden = !lookup.error;
       more.hidden = !hasMore || Boolean(lookup.error);
     },

@@ -1,7 +1,7 @@
 // The Pins tab: the pinned messages of a conversation. Each leads to its place.
 
 import { h, Rows, setText } from '../shared/dom.mjs';
-import { unavailable } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { faceOf, row } from '../views/view_search.mjs';
 import { placeholder } from './parts.mjs';
 
@@ -12,16 +12,21 @@ import { placeholder } from './parts.mjs';
  * @param {import('../state/conversation.mjs').Conversation} c
  */
 function describeMissing({ pins, skippedPins, pinsRetry }) {
-  if (pinsRetry.isNeeded) return unavailable(pins.length > 0 ? 'Some pinned messages' : 'Pinned messages');
-  return pins.length === 0 && !skippedPins ? 'Loading…' : '';
+  if (pinsRetry.isNeeded) {
+    return pins.length > 0
+      ? t('Some pinned messages are temporarily unavailable. We’ll keep trying.')
+      : t('Pinned messages are temporarily unavailable. We’ll keep trying.');
+  }
+  return pins.length === 0 && !skippedPins ? t('Loading…') : '';
 }
 
 /** @type {MakeTab} */
 export function pinsTab(client, c, on) {
-  const who = client.pins.may(c) ? 'You can' : 'Room owners can';
-  const none = placeholder('No pinned messages', `${who} pin a message from its menu, to keep it easy to find.`);
-  const offline = placeholder('You’re offline', 'Pinned messages will load when you’re back online.');
-  const list = h('ul', { class: 'pinned', 'aria-label': 'Pinned messages' });
+  const none = placeholder(t('No pinned messages'), client.pins.may(c)
+    ? t('You can pin a message from its menu, to keep it easy to find.')
+    : t('Room owners can pin a message from its menu, to keep it easy to find.'));
+  const offline = placeholder(t('You’re offline'), t('Pinned messages will load when you’re back online.'));
+  const list = h('ul', { class: 'pinned', 'aria-label': t('Pinned messages') });
   const status = h('p', { class: 'hint', role: 'status' });
   const unpin = (/** @type {string} */ id) => client.pins.change(c, id, false)
     .catch((error) => client.on.notice(error.message));
@@ -33,9 +38,9 @@ export function pinsTab(client, c, on) {
     }),
     make: (/** @type {any} */ face) => {
       const li = row(face, on.go);
-      const label = `Unpin message from ${face.name}`;
+      const label = t('Unpin message from {name}', { name: face.name });
       const props = { class: 'link', type: 'button', 'aria-label': label, onclick: () => unpin(face.id) };
-      if (face.canUnpin) li.append(h('button', props, 'Unpin'));
+      if (face.canUnpin) li.append(h('button', props, t('Unpin')));
       return li;
     },
   });

@@ -1,6 +1,7 @@
 // The dialogs in which owners edit and delete a room.
 
 import { h } from '../shared/dom.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { field } from '../dialogs/controls.mjs';
 import { accessToggles, entered } from '../dialogs/room_access.mjs';
@@ -15,15 +16,15 @@ import { accessToggles, entered } from '../dialogs/room_access.mjs';
  */
 export function editRoom(client, c) {
   const { name: oldName = '', topic: oldTopic, isArchived } = c;
-  const props = { dir: 'auto', autocapitalize: 'sentences', disabled: isArchived };
-  const name = field('Room name', '', { ...props, value: oldName });
-  const topic = field('Topic', 'Let people know what this room is about.', { ...props, value: oldTopic });
+  const props = { dir: 'auto', lang: '', autocapitalize: 'sentences', disabled: isArchived };
+  const name = field(t('Room name'), '', { ...props, value: oldName });
+  const topic = field(t('Topic'), t('Let people know what this room is about.'), { ...props, value: oldTopic });
   const { toggles, changes } = accessToggles(c);
 
   // Only what the user has changed is sent, so that another owner's concurrent changes stay.
   const save = async () => {
     const [newName, newTopic] = [entered(name, 'name'), entered(topic, 'topic')];
-    if (!newName && (changes.public ?? c.isPublic)) throw new Error('Enter a room name. A public room needs one.');
+    if (!newName && (changes.public ?? c.isPublic)) throw new Error(t('Enter a room name. A public room needs one.'));
     const configure = () => Object.keys(changes).length > 0 && client.rooms.configure(c, changes);
     if (!changes.public) await configure(); // a private room's new name and topic must never be listed
     if (newName !== oldName) await client.rename(c.id, newName);
@@ -31,7 +32,7 @@ export function editRoom(client, c) {
     if (changes.public) await configure(); // nor its old ones
     box.close();
   };
-  const box = dialog('Edit room', form('Save', save, name.el, topic.el, ...toggles));
+  const box = dialog(t('Edit room'), form(t('Save'), save, name.el, topic.el, ...toggles));
 }
 
 /**
@@ -41,15 +42,16 @@ export function editRoom(client, c) {
  */
 export function confirmDelete(client, c) {
   const title = c.title(client.me);
-  const name = field(['Enter “', h('bdi', {}, title), '” to confirm'], '', { autofocus: true, dir: 'auto' });
+  const label = rich('Enter “{room}” to confirm', { room: h('bdi', {}, title) });
+  const name = field(label, '', { autofocus: true, dir: 'auto' });
   const simplify = (/** @type {string} */ text) => text.normalize('NFKC').replace(/\s+/g, ' ').trim().toLowerCase();
-  const warning = 'All of its messages and files will be permanently deleted for everyone. This can’t be undone.';
-  const el = form('Delete room', async () => {
+  const warning = t('All of its messages and files will be permanently deleted for everyone. This can’t be undone.');
+  const el = form(t('Delete room'), async () => {
     const isConfirmed = simplify(name.input.value) === simplify(title);
-    if (!isConfirmed) throw new Error('The name doesn’t match. Check the spelling.');
+    if (!isConfirmed) throw new Error(t('The name doesn’t match. Check the spelling.'));
     await client.rooms.delete(c);
     box.close();
   }, h('p', {}, warning), name.el);
   el.classList.add('destructive');
-  const box = dialog('Delete this room?', el);
+  const box = dialog(t('Delete this room?'), el);
 }
