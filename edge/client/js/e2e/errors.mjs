@@ -48,6 +48,9 @@ export const NOBODY_ADMITS = 'Nobody is left in this encrypted room who can admi
 /** The sentence of `no_keys` in a direct conversation with a user who was erased. */
 export const ERASED = "NAMES can't receive messages, because their account was erased.";
 
+/** The reason of each sentence that isn't its code's usual one. */
+const REASONS = new Map([[UNCONFIRMED_CODE, 'unconfirmed_code'], [NOBODY_ADMITS, 'nobody_admits'], [ERASED, 'erased']]);
+
 /** @typedef {keyof typeof SENTENCES} Code */
 
 export class EncryptionError extends Error {
@@ -62,6 +65,7 @@ export class EncryptionError extends Error {
     super(sentence.replace('NAMES', () => new Intl.ListFormat('en').format(users)));
     this.code = code;
     this.users = users;
+    if (REASONS.has(sentence)) this.reason = REASONS.get(sentence);
   }
 }
 

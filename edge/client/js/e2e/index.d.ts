@@ -378,6 +378,11 @@ export function encryptedSize(size: number): number;
 /** Its `message` is a sentence to show. */
 export class EncryptionError extends Error {
   code: string;
+  /**
+   * A special case of the code: `unconfirmed_code` of `key_changed`, `nobody_admits` of `not_admitted`, or `erased` of
+   * `no_keys`.
+   */
+  reason?: string;
   /** Whom it is about, for `key_changed` and `no_keys`. */
   users: string[];
   /** For `set_full` from `setUp` or `reset`. Show it: the new keys are stored, and are uploaded once there is room. */
