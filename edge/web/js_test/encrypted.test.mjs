@@ -401,21 +401,21 @@ test('an edit from a removed device is only quoted, and its time doesn’t hold 
 });
 
 test('an edit with a warning replaces only a text with the same warning', () => {
-  const outcome = (...labels) => {
-    const events = labels.map((label, i) => event(US, i + 1, i + 1, {
-      from: 'bob', key: `k${i}`, text: `text ${i}`, signedAt: i, warning: label ? { label } : undefined,
+  const outcome = (...codes) => {
+    const events = codes.map((code, i) => event(US, i + 1, i + 1, {
+      from: 'bob', key: `k${i}`, text: `text ${i}`, signedAt: i, warning: code ? { code, label: 'Alike' } : undefined,
       ...i > 0 && { kind: 'edit', ref: `${US}/1` },
     }));
     const [{ text, doubtfulEdit }] = itemsOf(events);
     return [text, doubtfulEdit?.text];
   };
-  for (const label of ['Earlier key', 'Unverified key', 'Removed device']) {
-    assert.deepEqual(outcome('', label), ['text 0', 'text 1']);
-    assert.deepEqual(outcome(label, label), ['text 1', undefined]);
-    assert.deepEqual(outcome(label, ''), ['text 1', undefined]);
-    assert.deepEqual(outcome(label, '', label), ['text 1', 'text 2']);
+  for (const code of ['former_key', 'unverified_key', 'revoked_device']) {
+    assert.deepEqual(outcome('', code), ['text 0', 'text 1']);
+    assert.deepEqual(outcome(code, code), ['text 1', undefined]);
+    assert.deepEqual(outcome(code, ''), ['text 1', undefined]);
+    assert.deepEqual(outcome(code, '', code), ['text 1', 'text 2']);
   }
-  assert.deepEqual(outcome('Earlier key', 'Unverified key'), ['text 0', 'text 1']);
+  assert.deepEqual(outcome('former_key', 'unverified_key'), ['text 0', 'text 1']);
 });
 
 test('a message on screen gets its warning when its sender’s key is replaced', async (t) => {
@@ -531,8 +531,8 @@ test('a user is told to wait for admission only if someone can admit them', () =
 });
 
 test('an earlier or unverified key is noted once per run of a sender’s messages, and other warnings always', () => {
-  const [former, unverified] = ['Earlier key', 'Unverified key'].map((label) => ({ label, coversRun: true }));
-  const removed = { label: 'Removed device' };
+  const [former, unverified] = ['former_key', 'unverified_key'].map((code) => ({ code, label: code, coversRun: true }));
+  const removed = { code: 'revoked_device', label: 'Removed device' };
   const sent = [['bob', former], ['carol'], ['bob', former], ['carol', former], ['bob'], ['bob', former],
     ['bob', unverified], ['bob', unverified], ['bob', unverified], ['bob', removed], ['bob', removed]];
   const events = sent.map(([from, warning], i) => event(US, i + 1, i + 1, { from, key: `k${i}`, text: 'hi', warning }));

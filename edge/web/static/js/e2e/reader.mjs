@@ -187,6 +187,7 @@ function show(event, { text, data, mentions, files, forwarded, ts, target, edite
     signedTarget: target,
     repeated: undefined,
     warning: warning && warning !== 'repeated' ? {
+      code: warning,
       label: LABELS[warning] ?? 'Unverified',
       text: warningMessage,
       isCalm: warning === 'former_key',

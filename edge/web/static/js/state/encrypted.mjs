@@ -12,8 +12,8 @@ import { Store } from './store.mjs';
 
 /**
  * Why a message may not be its sender's: briefly, and in full. A calm one is no cause for alarm. One that
- * an honest reset puts on all earlier messages is shown once for each run of them.
- * @typedef {{label: string, text: string, isCalm?: boolean, coversRun?: boolean}} Warning
+ * an honest reset puts on all earlier messages is shown once for each run of them. Compare them by their code.
+ * @typedef {{code: string, label: string, text: string, isCalm?: boolean, coversRun?: boolean}} Warning
  */
 
 /** What goes before the name of a secret in localStorage. */
@@ -60,7 +60,7 @@ export const isOutdated = (edit, shown) => edit.signedAt < shown.signedAt && Boo
  * @param {{warning?: Warning}} edit
  * @param {{warning?: Warning}} shown
  */
-export const mayReplace = ({ warning }, shown) => !warning || warning.label === shown.warning?.label;
+export const mayReplace = ({ warning }, shown) => !warning || warning.code === shown.warning?.code;
 
 /**
  * Returns what goes before a line that quotes a message.
