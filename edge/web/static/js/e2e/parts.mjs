@@ -18,7 +18,8 @@ export const betaNote = () => h('p', { class: 'hint' },
  */
 export function codeBlock(code, label) {
   const groups = code.split(/[ -]/).map((group) => `${group} `);
-  return h('div', { class: `e2e-code of-${groups.length}`, role: 'group', 'aria-label': label, translate: 'no' },
+  return h('div',
+    { class: `e2e-code of-${groups.length}`, role: 'group', 'aria-label': label, translate: 'no', dir: 'ltr' },
     groups.map((group) => h('span', {}, group)));
 }
 

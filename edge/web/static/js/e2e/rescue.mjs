@@ -9,7 +9,7 @@ import { field } from '../dialogs/controls.mjs';
 
 /** @returns {{input: HTMLInputElement, el: HTMLElement}} */
 export const codeField = () => field('Recovery code', '32 letters and numbers. Dashes and case don’t matter.',
-  { required: true, autofocus: true });
+  { required: true, autofocus: true, dir: 'ltr' });
 
 /**
  * Returns the form that ends all sessions. Unlike the one in the settings, it keeps this device's keys.
