@@ -1,6 +1,7 @@
 // The files of encrypted conversations. The page encrypts them before the upload, and decrypts them into blob URLs.
 
 import { explain } from '../shared/errors.mjs';
+import { t } from '../shared/i18n.mjs';
 import { mediaKind } from '../shared/media.mjs';
 import { transfer } from '../shared/transfer.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
@@ -23,7 +24,7 @@ const OPAQUE = 'application/octet-stream';
 const MAX_SHOWN = 25 * 2 ** 20; // bytes of a file that is downloaded without a click
 const MAX_HELD = 256 * 2 ** 20; // bytes of decrypted files
 const PATIENCE = 150_000; // ms; the server may first have to get a file from another region
-const DAMAGED = 'This file is damaged and can’t be decrypted. Ask the sender to share it again.';
+const DAMAGED = t('This file is damaged and can’t be decrypted. Ask the sender to share it again.');
 
 /**
  * Returns a file as the page treats it. The server hasn't checked its type, and a blob has the page's origin, so only
@@ -56,7 +57,7 @@ export class SealedFiles {
       const { identity, stream } = await encryptFile(content.stream());
       return { identity, file: new File([await new Response(stream).blob()], 'encrypted', { type: OPAQUE }) };
     } catch {
-      throw new Error('Couldn’t read this file. Attach it again.');
+      throw new Error(t('Couldn’t read this file. Attach it again.'));
     }
   }
 
@@ -119,7 +120,7 @@ export class SealedFiles {
     const { files } = this.#client;
     const lost = () => { throw new Error(explain({ code: 'lost' })); };
     const response = await transfer(await files.url(conv, file.id), { patience: PATIENCE }).catch(lost);
-    if (!response.ok) throw new Error('Couldn’t download this file. Try again in a moment.');
+    if (!response.ok) throw new Error(t('Couldn’t download this file. Try again in a moment.'));
     if (!isEncrypted(conv)) return response.blob().catch(lost);
     if (Number(response.headers.get('Content-Length')) > 2 * encryptedSize(file.size)) { // the sender has lied
       await response.body?.cancel();

@@ -5,6 +5,7 @@ import { Encryption, EncryptionError } from './protocol.mjs';
 import { Reader } from './reader.mjs';
 import { Roster } from './roster.mjs';
 import { LocalSearch } from './search.mjs';
+import { throwTranslated, withTranslatedErrors } from './sentences.mjs';
 import { Vault } from './vault.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -42,7 +43,7 @@ export class Keyring {
       const { offset } = client.connection.clock;
       return offset === null ? Date.now() : client.now() + offset;
     };
-    const e2e = await Encryption.open({ user: client.me, request, store, now });
+    const e2e = await Encryption.open({ user: client.me, request, store, now }).catch(throwTranslated);
     return new Keyring(client, e2e, await Vault.open(client, store));
   }
 
@@ -54,9 +55,9 @@ export class Keyring {
   constructor(client, e2e, vault) {
     this.#client = client;
     this.#vault = vault;
-    this.e2e = e2e;
-    this.reader = new Reader(client, e2e);
-    this.roster = new Roster(client, e2e);
+    this.e2e = withTranslatedErrors(e2e);
+    this.reader = new Reader(client, this.e2e);
+    this.roster = new Roster(client, this.e2e);
     this.files = new SealedFiles(client);
     this.search = new LocalSearch(client, this.reader);
     this.#stop = [e2e.onChange(({ user }) => this.#changed(user)), client.onChange(() => this.roster.update())];

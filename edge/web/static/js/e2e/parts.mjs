@@ -1,6 +1,7 @@
 // What the screens of encryption have in common.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -8,7 +9,7 @@ import { dialog, form } from '../views/view_dialog.mjs';
 
 /** @returns {HTMLElement} */
 export const betaNote = () => h('p', { class: 'hint' },
-  'End-to-end encryption is in beta. It hasn’t had an independent security audit yet.');
+  t('End-to-end encryption is in beta. It hasn’t had an independent security audit yet.'));
 
 /**
  * Returns a code in groups, which are easy to compare and to read aloud.
@@ -46,8 +47,10 @@ export const listOf = (label, entries) => h('ul', { class: 'e2e-kept', 'aria-lab
  * @param {Conversation} c
  * @param {{user: string, addedBy?: string}[]} members
  */
-export const memberList = (label, { profiles }, c, members) => listOf(label, members.map(({ user, addedBy }) => (
-  [profiles.name(user, c.id), addedBy ? `Added by ${addedBy}` : 'No member has added their current key'])));
+export const memberList = (label, { profiles }, c, members) => listOf(label, members.map(({ user, addedBy }) => [
+  profiles.name(user, c.id),
+  addedBy ? t('Added by {name}', { name: addedBy }) : t('No member has added their current key'),
+]));
 
 /**
  * Asks before something that can't be undone, and resolves with whether it was done. If the dialog is closed during

@@ -1,6 +1,7 @@
 // Who can read an encrypted conversation: the Encryption tab, admitting members, and safety numbers.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { toggle } from '../dialogs/controls.mjs';
 import { ACCESS, canAdmit } from './advice.mjs';
@@ -21,13 +22,13 @@ import { betaNote, button, codeBlock, memberList } from './parts.mjs';
 export function fillTab(client, keyring, el, c) {
   const { e2e } = keyring;
   const problem = h('p', { class: 'problem', role: 'alert' });
-  /** @type {(label: string, name: string, work: () => Promise<unknown>, style?: string) => HTMLElement} */
-  const action = (label, name, work, style) => {
+  /** @type {(label: string, fullLabel: string, work: () => Promise<unknown>, style?: string) => HTMLElement} */
+  const action = (label, fullLabel, work, style) => {
     const control = button(label, () => {
       setText(problem, '');
       work().catch((error) => setText(problem, error.message));
     }, style);
-    control.setAttribute('aria-label', `${label} ${name}`);
+    control.setAttribute('aria-label', fullLabel);
     return control;
   };
   /** @type {Set<string>} */
@@ -52,35 +53,43 @@ export function fillTab(client, keyring, el, c) {
     canAdmit: state === 'pending' && user !== client.me && c.isActive && e2e.status === 'ready'
       && Boolean(checked?.some((member) => member.user === client.me && canAdmit(member))),
   });
-  const list = h('ul', { class: 'members', 'aria-label': 'Who can read' });
+  const list = h('ul', { class: 'members', 'aria-label': t('Who can read') });
   const rows = new Rows(list, {
     face: faceOf,
     make: (/** @type {ReturnType<typeof faceOf>} */ { key: user, state, addedBy, name, picture, ...can }) => {
       const compare = () => compareSafetyNumber(client, keyring, c, user, () => check(checked ?? []));
-      const label = state === 'key_changed' ? 'Review' : can.isVerified ? 'Verified' : 'Verify';
+      const [label, fullLabel] = state === 'key_changed' ? [t('Review'), t('Review {name}', { name })]
+        : can.isVerified ? [t('Verified'), t('Verified {name}', { name })]
+          : [t('Verify'), t('Verify {name}', { name })];
+      const admit = () => keyring.noting(e2e.admit(c.id, [user]));
+      const who = h('bdi', {}, name);
       return h('li', { 'data-user': user },
         avatar(user, 'person', '', { name, picture }),
         h('span', { class: 'member' },
-          h('strong', {}, h('bdi', {}, name), user === client.me && ' (you)'),
+          h('strong', {}, user === client.me ? rich('{name} (you)', { name: who }) : who),
           h('span', { class: 'meta' },
-            h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? 'Can read messages'),
-            addedBy && h('span', {}, 'Added by ', h('bdi', {}, addedBy)))),
-        can.canCompare && action(label, name, compare),
-        can.canAdmit && action('Admit', name, () => keyring.noting(e2e.admit(c.id, [user])), 'secondary'));
+            h('span', { class: state === 'key_changed' && 'danger' }, ACCESS[state] ?? t('Can read messages')),
+            addedBy && h('span', {}, rich('Added by {name}', { name: h('bdi', {}, addedBy) })))),
+        can.canCompare && action(label, fullLabel, compare),
+        can.canAdmit && action(t('Admit'), t('Admit {name}', { name }), admit, 'secondary'));
     },
   });
   const status = h('p', { class: 'hint', role: 'status' });
   el.replaceChildren(
-    h('p', { class: 'hint' }, 'Messages and files here are end-to-end encrypted. The server can still see ',
-      `who is here, who writes or is mentioned, and when${c.direct ? '' : ', and the room’s name and topic'}.`),
-    h('section', {}, h('h3', {}, 'Who can read'), list, status, problem),
+    h('p', { class: 'hint' }, c.direct
+      ? t('Messages and files here are end-to-end encrypted. The server can still see '
+        + 'who is here, who writes or is mentioned, and when.')
+      : t('Messages and files here are end-to-end encrypted. The server can still see '
+        + 'who is here, who writes or is mentioned, and when, and the room’s name and topic.')),
+    h('section', {}, h('h3', {}, t('Who can read')), list, status, problem),
     betaNote());
   return () => {
     const members = keyring.roster.members.get(c.id);
     if (members && members !== checked) check(members);
     const isFirst = (/** @type {Member} */ { state }) => Number(state === 'pending' || state === 'key_changed');
     rows.update([...members ?? []].sort((a, b) => isFirst(b) - isFirst(a)));
-    const missing = client.connection.state === 'online' ? 'Loading…' : 'Members will load when you’re back online.';
+    const missing = client.connection.state === 'online' ? t('Loading…')
+      : t('Members will load when you’re back online.');
     setText(status, members ? '' : missing);
   };
 }
@@ -115,10 +124,12 @@ export async function reviewPending(client, keyring, c) {
     keyring.screens.showMembers();
   };
   const isOne = waiting.length === 1;
-  const box = dialog(isOne ? 'Admit this member?' : 'Admit these members?', form(isOne ? 'Admit' : 'Admit all', admit,
-    h('p', {}, 'They can’t read new messages until a member admits them. Admit only people whom you expect.'),
-    memberList('Waiting to be admitted', client, c, waiting),
-    !isOne && h('p', { class: 'hint' }, 'Don’t expect all of them? ', button('Choose whom to admit', choose))));
+  const title = isOne ? t('Admit this member?') : t('Admit these members?');
+  const box = dialog(title, form(isOne ? t('Admit') : t('Admit all'), admit,
+    h('p', {}, t('They can’t read new messages until a member admits them. Admit only people whom you expect.')),
+    memberList(t('Waiting to be admitted'), client, c, waiting),
+    !isOne && h('p', { class: 'hint' }, t('Don’t expect all of them?'), ' ',
+      button(t('Choose whom to admit'), choose))));
 }
 
 /**
@@ -138,11 +149,12 @@ export async function reviewDoubted(client, keyring, c, users) {
   };
   const admit = () => choose(keyring.e2e.admit(c.id, users));
   const skip = () => choose(keyring.e2e.sendWithout(c.id, users)).catch((error) => client.on.notice(error.message));
-  const box = dialog('Who can read your message?', form('Admit and send', admit,
-    h('p', {}, 'These members joined ', h('strong', {}, h('bdi', {}, c.name)), ' through someone who has since been ',
-      'removed or reset their keys. They can read your message only if you admit them.'),
-    memberList('Waiting to be admitted', client, c, doubted),
-    h('p', { class: 'hint' }, 'Don’t expect them here? ', button('Send without them', skip))));
+  const box = dialog(t('Who can read your message?'), form(t('Admit and send'), admit,
+    h('p', {}, rich('These members joined {room} through someone who has since been '
+      + 'removed or reset their keys. They can read your message only if you admit them.',
+    { room: h('strong', {}, h('bdi', {}, c.name)) })),
+    memberList(t('Waiting to be admitted'), client, c, doubted),
+    h('p', { class: 'hint' }, t('Don’t expect them here?'), ' ', button(t('Send without them'), skip))));
   return new Promise((resolve) => {
     box.addEventListener('close', () => resolve(box.returnValue === 'chosen'));
   });
@@ -160,28 +172,30 @@ export async function compareSafetyNumber(client, keyring, c, user, onVerified =
   const { e2e } = keyring;
   const { key, keyChanged, safetyNumber, verified } = await e2e.person(user);
   const who = h('strong', {}, h('bdi', {}, client.profiles.name(user, c.id)));
-  const number = codeBlock(safetyNumber, 'Safety number');
+  const number = codeBlock(safetyNumber, t('Safety number'));
   if (keyChanged) {
     const accept = async () => {
       await e2e.acceptKey(user, key);
       await reviewPending(client, keyring, c);
       box.close();
     };
-    const box = dialog('Safety number changed',
-      h('p', {}, who, ' has new keys. They may have reset them, or someone may be impersonating them.'),
+    const box = dialog(t('Safety number changed'),
+      h('p', {}, rich('{name} has new keys. They may have reset them, or someone may be impersonating them.',
+        { name: who })),
       number,
-      h('p', { class: 'hint' }, 'To be sure, compare this number with theirs in person or on a call. ',
-        `If you accept it, whoever has the new keys can read new messages here${c.direct ? '' : ' once admitted'}.`),
-      form('Accept new number', accept));
+      h('p', { class: 'hint' }, t('To be sure, compare this number with theirs in person or on a call.'), ' ',
+        c.direct ? t('If you accept it, whoever has the new keys can read new messages here.')
+          : t('If you accept it, whoever has the new keys can read new messages here once admitted.')),
+      form(t('Accept new number'), accept));
     return;
   }
   const problem = h('p', { class: 'problem', role: 'alert' });
   const mark = (/** @type {boolean} */ isOn) => e2e.setVerified(user, key, isOn)
     .then(onVerified, (error) => setText(problem, error.message));
-  dialog('Safety number',
-    h('p', {}, 'Compare this number with ', who, ' in person or on a call. If theirs is the same, nobody is ',
-      'impersonating either of you.'),
+  dialog(t('Safety number'),
+    h('p', {}, rich('Compare this number with {name} in person or on a call. If theirs is the same, nobody is '
+      + 'impersonating either of you.', { name: who })),
     number,
-    toggle('Mark as verified', 'On this device. You’ll be warned if the number changes.', verified, mark),
+    toggle(t('Mark as verified'), t('On this device. You’ll be warned if the number changes.'), verified, mark),
     problem);
 }

@@ -11,4 +11,3 @@ export { decryptFile, encryptedSize, encryptFile } from '../../../../client/js/e
 export { directID } from '../../../../client/js/e2e/ids.mjs';
 export { indexedDBStore } from '../../../../client/js/e2e/indexeddb_store.mjs';
 export { memoryStore } from '../../../../client/js/e2e/memory_store.mjs';
-export { warningText } from '../../../../client/js/e2e/warnings.mjs';

@@ -1,20 +1,23 @@
 // Opens the veiled events of encrypted conversations in place, so that all views of an event show the result.
 
 import { exactTime } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { asReceived } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { shownFile } from './files.mjs';
-import { warningText } from './protocol.mjs';
+import { sentenceOf, WARNINGS } from './sentences.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Encryption } from './protocol.mjs' */
 
 const REMEMBERED = 1000; // contents
-const BEFORE_SETUP = 'This message was sent before you set up encryption. Set it up, and ask for it again.';
+const BEFORE_SETUP = t('This message was sent before you set up encryption. Set it up, and ask for it again.');
 const MAX_DELAY = 10 * 60_000; // ms by which a signed time may differ from the server's without a remark
 
 /** @type {Record<string, string>} What stands for a warning where a message has one line. */
-const LABELS = { former_key: 'Earlier key', unverified_key: 'Unverified key', revoked_device: 'Removed device' };
+const LABELS = {
+  former_key: t('Earlier key'), unverified_key: t('Unverified key'), revoked_device: t('Removed device'),
+};
 
 /** @param {any} event */
 const nameOf = ({ conv, from, key, kind }) => `${conv} ${from} ${key} ${kind}`;
@@ -53,7 +56,7 @@ export class Reader {
     const known = this.#recent.get(nameOf(event));
     if (known && known.data === event.sealed.data) {
       show(event, known.content);
-      if (!isSummary && known.copy === idOf(event)) event.repeated = warningText('repeated');
+      if (!isSummary && known.copy === idOf(event)) event.repeated = WARNINGS.repeated;
     }
     this.#watch(event, isSummary);
     this.#opening.set(event, this.#open(event, received, isSummary));
@@ -154,14 +157,15 @@ export class Reader {
       const isCopy = !result.ok && result.code === 'replay';
       this.remember(received, opened, isCopy);
       show(event, opened);
-      if (isCopy) event.repeated = warningText('repeated');
+      if (isCopy) event.repeated = WARNINGS.repeated;
       if (!opened.edited) event.ref = opened.ref;
       if (event.signedTarget) this.#client.get(event.conv)?.log.redirect(event);
       if (event.kind === 'edit') this.#client.get(event.conv)?.updateLast(event);
     } else if (!result.ok) {
       const isNew = result.code === 'no_device' && this.#e2e.status === 'none';
       show(event, { data: event.data, mentions: event.mentions });
-      const { code, message } = result;
+      const { code } = result;
+      const message = sentenceOf({ ...result, users: [event.from] });
       event.unreadable = { code, message: isNew ? BEFORE_SETUP : message, isReplay: code === 'replay' };
     }
     this.#client.on.changed();
@@ -169,8 +173,8 @@ export class Reader {
 }
 
 /** @param {number} ts any number that a sender chose */
-const writtenOn = (ts) => (
-  Number.isNaN(new Date(ts).getTime()) ? 'Signed with an impossible date.' : `Written on ${exactTime(ts)}.`);
+const writtenOn = (ts) => (Number.isNaN(new Date(ts).getTime()) ? t('Signed with an impossible date.')
+  : t('Written on {dateAndTime}.', { dateAndTime: exactTime(ts) }));
 
 /**
  * @param {any} event
@@ -188,8 +192,8 @@ function show(event, { text, data, mentions, files, forwarded, ts, target, edite
     repeated: undefined,
     warning: warning && warning !== 'repeated' ? {
       code: warning,
-      label: LABELS[warning] ?? 'Unverified',
-      text: warningMessage,
+      label: LABELS[warning] ?? t('Unverified'),
+      text: WARNINGS[warning] ?? warningMessage,
       isCalm: warning === 'former_key',
       coversRun: warning === 'former_key' || warning === 'unverified_key',
     } : undefined,

@@ -2,7 +2,10 @@
 // The library's plan has both the list and what is signed.
 
 import { when } from '../shared/format.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
+import { deviceLabel } from './device_names.mjs';
 import { confirmed, listOf, memberList } from './parts.mjs';
+import { withTranslatedErrors } from './sentences.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -18,31 +21,32 @@ import { confirmed, listOf, memberList } from './parts.mjs';
  * @param {boolean} isBan
  */
 export async function removeMember(client, { e2e }, c, user, isBan) {
-  const plan = await e2e.planRemoval(c.id, user);
-  const stays = plan.stays.length > 0 && memberList('Members who stay', client, c, plan.stays);
+  const plan = withTranslatedErrors(await e2e.planRemoval(c.id, user));
+  const stays = plan.stays.length > 0 && memberList(t('Members who stay'), client, c, plan.stays);
   const goes = plan.goes.length === 0 ? [] : [
-    'These members will also lose access until someone admits them again.',
-    memberList('Members who lose access', client, c, plan.goes),
+    t('These members will also lose access until someone admits them again.'),
+    memberList(t('Members who lose access'), client, c, plan.goes),
   ];
   if (user === client.me) {
-    return confirmed('Leave this room?', [
-      'To come back, you’ll need to be added or invited.',
-      ...stays ? ['These members are here through you, and will stay.', stays] : [],
+    return confirmed(t('Leave this room?'), [
+      t('To come back, you’ll need to be added or invited.'),
+      ...stays ? [t('These members are here through you, and will stay.'), stays] : [],
       ...goes,
-    ], 'Leave room', async () => {
+    ], t('Leave room'), async () => {
       await plan.remove();
       c.member = false;
       client.on.changed();
     });
   }
-  const rejoin = isBan ? ' They can’t rejoin, even with an invite link, until they’re unbanned.' : '';
-  return confirmed(isBan ? 'Ban from this room?' : 'Remove from this room?', [
-    `${client.profiles.name(user, c.id)} won’t be able to read new messages in this room.${rejoin}`,
-    ...stays ? ['These members are here through them, and will stay. Also remove anyone whom you don’t expect.', stays]
+  const loss = t('{name} won’t be able to read new messages in this room.', { name: client.profiles.name(user, c.id) });
+  return confirmed(isBan ? t('Ban from this room?') : t('Remove from this room?'), [
+    isBan ? `${loss} ${t('They can’t rejoin, even with an invite link, until they’re unbanned.')}` : loss,
+    ...stays
+      ? [t('These members are here through them, and will stay. Also remove anyone whom you don’t expect.'), stays]
       : [],
     ...goes,
-    ...stays || goes.length > 0 ? [] : ['No other member is here through them.'],
-  ], isBan ? 'Ban' : 'Remove', () => (isBan ? plan.ban() : plan.remove()));
+    ...stays || goes.length > 0 ? [] : [t('No other member is here through them.')],
+  ], isBan ? tAs('verb', 'Ban') : t('Remove'), () => (isBan ? plan.ban() : plan.remove()));
 }
 
 /**
@@ -59,14 +63,17 @@ export const inListOrder = (devices) => [...devices].sort((a, b) => (
  * @param {Device} device
  */
 export async function removeDevice(keyring, { id, name }) {
-  const plan = await keyring.e2e.planRevocation(id);
-  return confirmed('Remove this device?', [
-    `${name} won’t be able to read new messages in your encrypted conversations. It keeps those that it already has.`,
-    ...plan.stays.length === 0 ? ['None of your other devices was approved by it.'] : [
-      'These devices were approved through it, and will stay. Also remove any that you don’t recognize.',
-      listOf('Devices that stay', plan.stays.map((device) => (
-        [device.name, device.current ? 'This device' : `Added ${when(device.ts)}`]))),
+  const plan = withTranslatedErrors(await keyring.e2e.planRevocation(id));
+  return confirmed(t('Remove this device?'), [
+    t('{device} won’t be able to read new messages in your encrypted conversations. '
+      + 'It keeps those that it already has.', { device: deviceLabel(name) }),
+    ...plan.stays.length === 0 ? [t('None of your other devices was approved by it.')] : [
+      t('These devices were approved through it, and will stay. Also remove any that you don’t recognize.'),
+      listOf(t('Devices that stay'), plan.stays.map((device) => [
+        deviceLabel(device.name),
+        device.current ? t('This device') : t('Added {dateOrTime}', { dateOrTime: when(device.ts) }),
+      ])),
     ],
-    'If it was lost or stolen, also sign it out.',
-  ], 'Remove device', () => keyring.noting(plan.revoke()));
+    t('If it was lost or stolen, also sign it out.'),
+  ], t('Remove device'), () => keyring.noting(plan.revoke()));
 }

@@ -1,6 +1,7 @@
 // The entry point of encryption in the page: what the chat shows of it, and the ways into its dialogs.
 
 import { h, loadStyles, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { ACCESS, adviceFor, LOCKED, MISMATCH } from './advice.mjs';
 import { confirmSignOut, manageDevices, reviewRequest } from './devices.mjs';
 import { Keyring } from './keyring.mjs';
@@ -44,7 +45,7 @@ export async function start(client, page) {
 class Banner {
   #text = h('span', {});
   #button = button('', () => this.#line?.run());
-  #dismiss = button('Dismiss', () => this.#line?.dismiss?.(), 'link dismiss');
+  #dismiss = button(t('Dismiss'), () => this.#line?.dismiss?.(), 'link dismiss');
   /** @type {Line | undefined} */
   #line;
 
@@ -191,19 +192,19 @@ export class Screens {
     const [client, keyring] = [this.#client, this.#keyring];
     if (client.connection.state !== 'online') return undefined;
     if (keyring.status === 'key_changed') {
-      const text = 'Your encryption keys were reset. Was that you?';
-      return { text, action: 'Review', run: () => this.#setUp(false) };
+      const text = t('Your encryption keys were reset. Was that you?');
+      return { text, action: t('Review'), run: () => this.#setUp(false) };
     }
     if (keyring.status !== 'ready') return undefined;
     const request = keyring.e2e.requests().at(-1);
     if (request) {
-      const text = 'A new device is asking to read your encrypted conversations.';
-      return { text, action: 'Review', run: () => reviewRequest(client, keyring, request) };
+      const text = t('A new device is asking to read your encrypted conversations.');
+      return { text, action: t('Review'), run: () => reviewRequest(client, keyring, request) };
     }
     if (!hasNote(client, 'unsaved') || this.#setup || this.#isReminded) return undefined;
     return {
-      text: 'You haven’t saved a recovery code. Without one, you could lose your encrypted messages.',
-      action: 'Get a new code',
+      text: t('You haven’t saved a recovery code. Without one, you could lose your encrypted messages.'),
+      action: t('Get a new code'),
       run: () => this.#setUp(true),
       dismiss: () => {
         this.#isReminded = true;

@@ -3,8 +3,10 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h, setText } from '../shared/dom.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { actionRow } from '../dialogs/controls.mjs';
+import { thisDevice } from './device_names.mjs';
 import { hasNote, setNote } from './notes.mjs';
 import { betaNote, button, codeBlock } from './parts.mjs';
 import { codeField, signOutForm } from './rescue.mjs';
@@ -12,27 +14,12 @@ import { codeField, signOutForm } from './rescue.mjs';
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Keyring } from './keyring.mjs' */
 
-/** @type {[RegExp, string][]} The first match counts. */
-const BROWSERS = [[/Edg/, 'Edge'], [/Firefox|FxiOS/, 'Firefox'], [/Chrome|CriOS/, 'Chrome'], [/Safari/, 'Safari']];
-/** @type {[RegExp, string][]} */
-const SYSTEMS = [
-  [/iPhone/, 'iPhone'], [/iPad/, 'iPad'], [/Android/, 'Android'], [/Mac/, 'macOS'], [/Windows/, 'Windows'],
-  [/CrOS/, 'ChromeOS'], [/Linux/, 'Linux'],
-];
-
 /** @type {Record<string, string>} What a reset keeps, by the status of a device that has had keys. */
 const HISTORY = {
-  ready: 'Your earlier messages stay readable.',
-  revoked: 'You keep only the messages that this device can read.',
-  key_changed: 'You keep the messages that this device can read.',
+  ready: t('Your earlier messages stay readable.'),
+  revoked: t('You keep only the messages that this device can read.'),
+  key_changed: t('You keep the messages that this device can read.'),
 };
-
-/** Returns what the list of devices calls this one. */
-function thisDevice() {
-  const [browser = 'Browser', system] = [BROWSERS, SYSTEMS]
-    .map((names) => names.find(([pattern]) => pattern.test(navigator.userAgent))?.[1]);
-  return { name: system ? `${browser} on ${system}` : browser };
-}
 
 /** A dialog that leads through the steps, and closes once the device is ready. */
 export class Setup {
@@ -41,7 +28,7 @@ export class Setup {
   #e2e;
   #signOut;
   #body = h('div', { class: 'e2e-step' });
-  #box = dialog('Encryption', this.#body);
+  #box = dialog(t('Encryption'), this.#body);
   /** The status for which the step was chosen. */
   #status = '';
   /** Whether the user has a recovery code to save, or is about to get one. */
@@ -97,7 +84,7 @@ export class Setup {
     else if (status !== 'ready') this.#choose();
     else {
       this.#box.close();
-      this.#client.on.notice('This device can now read your encrypted conversations.');
+      this.#client.on.notice(t('This device can now read your encrypted conversations.'));
     }
   }
 
@@ -114,9 +101,9 @@ export class Setup {
   }
 
   #first() {
-    this.#show('Set up encryption', form('Continue', () => this.#createKeys(() => this.#e2e.setUp(thisDevice())),
-      h('p', {}, 'Messages in encrypted conversations can be read only on their members’ devices.'),
-      h('p', {}, 'Parley will create keys on this device, and give you a recovery code in case you lose it.'),
+    this.#show(t('Set up encryption'), form(t('Continue'), () => this.#createKeys(() => this.#e2e.setUp(thisDevice())),
+      h('p', {}, t('Messages in encrypted conversations can be read only on their members’ devices.')),
+      h('p', {}, t('Parley will create keys on this device, and give you a recovery code in case you lose it.')),
       betaNote()));
   }
 
@@ -129,16 +116,18 @@ export class Setup {
     const accept = () => this.#e2e.acceptKey(me, own.key).catch((error) => {
       if (error.code !== 'key_changed') throw error;
       this.#ask();
-      on.notice('Your keys were reset again. Compare the new fingerprint.');
+      on.notice(t('Your keys were reset again. Compare the new fingerprint.'));
     });
-    this.#show('Did you reset your keys?',
-      h('p', {}, 'Your account has new encryption keys. If you reset them on another device, open ',
-        h('strong', {}, 'Settings > Account > Manage encryption'), ' there. Make sure that it shows this fingerprint:'),
-      codeBlock(own.fingerprint, 'Key fingerprint'),
-      actionRow('Yes', 'I reset my keys, and the fingerprints match.', accept),
-      actionRow('That wasn’t me', 'I didn’t reset them, or the fingerprints differ.', () => this.#disown(),
+    this.#show(t('Did you reset your keys?'),
+      h('p', {}, rich('Your account has new encryption keys. If you reset them on another device, open '
+        + '{menuPath} there. Make sure that it shows this fingerprint:',
+      { menuPath: h('strong', {}, t('Settings > Account > Manage encryption')) })),
+      codeBlock(own.fingerprint, t('Key fingerprint')),
+      actionRow(t('Yes'), t('I reset my keys, and the fingerprints match.'), accept),
+      actionRow(t('That wasn’t me'), t('I didn’t reset them, or the fingerprints differ.'), () => this.#disown(),
         'destructive'),
-      h('p', { class: 'hint' }, 'Have the new recovery code? ', button('Use recovery code', () => this.#recover())));
+      h('p', { class: 'hint' }, t('Have the new recovery code?'), ' ',
+        button(t('Use recovery code'), () => this.#recover())));
     this.#box.querySelector('.dialog-head button').focus(); // so that typing can't answer
   }
 
@@ -150,15 +139,15 @@ export class Setup {
         throw error;
       });
     };
-    this.#show('Secure your account',
+    this.#show(t('Secure your account'),
       signOutForm(signOut,
-        h('p', {}, 'Someone else may be signed in as you. Their keys can’t read your earlier messages, but they can ',
-          'read new ones from contacts who accept those keys.'),
+        h('p', {}, t('Someone else may be signed in as you. Their keys can’t read your earlier messages, but they can '
+          + 'read new ones from contacts who accept those keys.')),
         h('ol', { class: 'e2e-steps' },
-          h('li', {}, 'Sign out everywhere, which ends their access.'),
-          h('li', {}, 'Sign in again on this device.'),
-          h('li', {}, 'Reset your keys when Parley asks. Messages that this device can read stay readable.'))),
-      button('Back', () => this.#ask()));
+          h('li', {}, t('Sign out everywhere, which ends their access.')),
+          h('li', {}, t('Sign in again on this device.')),
+          h('li', {}, t('Reset your keys when Parley asks. Messages that this device can read stay readable.')))),
+      button(t('Back'), () => this.#ask()));
   }
 
   #takeBack() {
@@ -166,8 +155,8 @@ export class Setup {
       setNote(this.#client, 'disowned', false);
       this.#ask();
     };
-    this.#reset(h('p', {}, 'You signed out everywhere. Now replace the keys that someone else created.'));
-    this.#body.append(button('Back', back));
+    this.#reset(h('p', {}, t('You signed out everywhere. Now replace the keys that someone else created.')));
+    this.#body.append(button(t('Back'), back));
   }
 
   #choose() {
@@ -176,21 +165,22 @@ export class Setup {
       this.#status = 'waiting';
       this.#wait();
     };
-    this.#show('Approve this device',
-      h('p', {}, 'Your keys are on your other devices. Once this one is approved, it can read all of your encrypted ',
-        'conversations.'),
-      actionRow('Use another device', 'You have Parley open on an approved device.', request),
-      actionRow('Use recovery code', 'You saved it when you set up encryption.', () => this.#recover()),
-      h('p', { class: 'hint' }, 'Lost your devices and your code? ', button('Reset your keys', () => this.#reset())));
+    this.#show(t('Approve this device'),
+      h('p', {}, t('Your keys are on your other devices. Once this one is approved, it can read all of your encrypted '
+        + 'conversations.')),
+      actionRow(t('Use another device'), t('You have Parley open on an approved device.'), request),
+      actionRow(t('Use recovery code'), t('You saved it when you set up encryption.'), () => this.#recover()),
+      h('p', { class: 'hint' }, t('Lost your devices and your code?'), ' ',
+        button(t('Reset your keys'), () => this.#reset())));
   }
 
   #wait() {
-    this.#show('Approve this device',
-      h('p', {}, 'Open Parley on an approved device and select ', h('strong', {}, 'Review'),
-        '. Make sure that it shows this code:'),
-      codeBlock(this.#e2e.verificationCode ?? '', 'Verification code'),
-      h('p', { class: 'hint', role: 'status' }, 'Waiting for approval…'),
-      button('Try another way', () => this.#choose()));
+    this.#show(t('Approve this device'),
+      h('p', {}, rich('Open Parley on an approved device and select {button}. Make sure that it shows this code:',
+        { button: h('strong', {}, t('Review')) })),
+      codeBlock(this.#e2e.verificationCode ?? '', t('Verification code')),
+      h('p', { class: 'hint', role: 'status' }, t('Waiting for approval…')),
+      button(t('Try another way'), () => this.#choose()));
   }
 
   #recover() {
@@ -208,20 +198,20 @@ export class Setup {
         code.input.value = '';
       }
     };
-    this.#show('Enter your recovery code',
-      form('Continue', recover, outcome, code.el),
-      button('Try another way', () => (this.#status === 'key_changed' ? this.#ask() : this.#choose())));
+    this.#show(t('Enter your recovery code'),
+      form(t('Continue'), recover, outcome, code.el),
+      button(t('Try another way'), () => (this.#status === 'key_changed' ? this.#ask() : this.#choose())));
   }
 
   /** @param {...HTMLElement} reason */
   #reset(...reason) {
-    const history = HISTORY[this.#status] ?? 'You won’t be able to read your earlier encrypted messages.';
-    const el = form('Reset keys', () => this.#createKeys(() => this.#e2e.reset(thisDevice())), ...reason,
-      h('p', {}, `You’ll get new keys and a new recovery code. ${history} This can’t be undone.`),
-      h('p', {}, 'Your other devices will need approval again. Your contacts will see that your safety number ',
-        'changed, and will have to admit you again to the rooms that you share.'));
+    const history = HISTORY[this.#status] ?? t('You won’t be able to read your earlier encrypted messages.');
+    const el = form(t('Reset keys'), () => this.#createKeys(() => this.#e2e.reset(thisDevice())), ...reason,
+      h('p', {}, `${t('You’ll get new keys and a new recovery code.')} ${history} ${t('This can’t be undone.')}`),
+      h('p', {}, t('Your other devices will need approval again. Your contacts will see that your safety number '
+        + 'changed, and will have to admit you again to the rooms that you share.')));
     el.classList.add('destructive');
-    this.#show('Reset your keys?', el);
+    this.#show(t('Reset your keys?'), el);
     this.#box.querySelector('.dialog-head button').focus();
   }
 
@@ -248,26 +238,28 @@ export class Setup {
   #save(code) {
     const status = h('p', { class: 'hint', role: 'status' });
     const download = () => {
-      const text = `Parley recovery code for ${this.#client.me} at ${location.host}\n\n${code}\n`;
+      const title = t('Parley recovery code for {username} at {host}',
+        { username: this.#client.me, host: location.host });
+      const text = `${title}\n\n${code}\n`;
       const href = `data:text/plain;charset=utf-8,${encodeURIComponent(text)}`;
       h('a', { href, download: 'parley-recovery-code.txt' }).click();
     };
     const saved = h('input', { type: 'checkbox', id: 'code-saved' });
     const done = () => {
-      if (!saved.checked) throw new Error('Save your recovery code, and then select the checkbox.');
+      if (!saved.checked) throw new Error(t('Save your recovery code, and then select the checkbox.'));
       this.#isHeld = false;
       setNote(this.#client, 'unsaved', false);
       this.#box.close();
     };
-    this.#show('Save your recovery code',
-      h('p', {}, 'If you lose your devices or sign out of them, only this code restores your encrypted messages. ',
-        'Keep it in a password manager. It won’t be shown again, and administrators can’t recover it.'),
-      codeBlock(code, 'Recovery code'),
+    this.#show(t('Save your recovery code'),
+      h('p', {}, t('If you lose your devices or sign out of them, only this code restores your encrypted messages. '
+        + 'Keep it in a password manager. It won’t be shown again, and administrators can’t recover it.')),
+      codeBlock(code, t('Recovery code')),
       h('div', { class: 'e2e-actions' },
-        button('Copy', async () => setText(status, await copy(code)), 'secondary'),
-        button('Download', download, 'secondary'),
+        button(t('Copy'), async () => setText(status, await copy(code)), 'secondary'),
+        button(t('Download'), download, 'secondary'),
         status),
-      form('Done', done,
-        h('div', { class: 'toggle' }, saved, h('label', { for: saved.id }, 'I saved my recovery code'))));
+      form(t('Done'), done,
+        h('div', { class: 'toggle' }, saved, h('label', { for: saved.id }, t('I saved my recovery code')))));
   }
 }

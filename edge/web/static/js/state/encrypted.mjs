@@ -2,6 +2,7 @@
 // and loses whatever the server says that a message contains. The rest is in js/e2e, which is downloaded on demand.
 
 import { Connection } from '../../../../client/js/connection.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { isCall } from './calls.mjs';
 import { idOf } from './log.mjs';
 import { Store } from './store.mjs';
@@ -66,7 +67,8 @@ export const mayReplace = ({ warning }, shown) => !warning || warning.code === s
  * Returns what goes before a line that quotes a message.
  * @param {{warning?: Warning, repeated?: string}} message
  */
-export const caveat = ({ warning, repeated }) => (warning ? `[${warning.label}] ` : '') + (repeated ? '[Copy] ' : '');
+export const caveat = ({ warning, repeated }) => (warning ? `[${warning.label}] ` : '')
+  + (repeated ? `[${tAs('duplicate', 'Copy')}] ` : '');
 
 /**
  * Returns an event as the server sent it, without what was decrypted.
@@ -141,7 +143,7 @@ export class Encrypted {
   /** @type {Promise<Keyring> | undefined} */
   #loading;
   /** What messages say until they are opened. */
-  #pending = { message: 'Decrypting…', isPending: true };
+  #pending = { message: t('Decrypting…'), isPending: true };
 
   /**
    * @param {Client} client
