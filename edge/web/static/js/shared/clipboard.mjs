@@ -1,13 +1,15 @@
 // The clipboard.
 
+import { t } from './i18n.mjs';
+
 // copy puts a text into the clipboard. It returns what to tell the user.
-export async function copy(text, success = 'Copied to clipboard') {
+export async function copy(text, success = t('Copied to clipboard')) {
   try {
     if (navigator.clipboard) await navigator.clipboard.writeText(text);
     else copySelected(text);
     return success;
   } catch {
-    return 'Couldn’t copy. Allow clipboard access in your browser and try again.';
+    return t('Couldn’t copy. Allow clipboard access in your browser and try again.');
   }
 }
 

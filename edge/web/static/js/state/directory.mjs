@@ -4,6 +4,7 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { isAfter, latestStamp } from '../../../../client/js/resume.mjs';
 import { explain } from '../shared/errors.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Conversation } from './conversation.mjs';
 
 const LISTED = 200; // the most that one answer lists
@@ -75,7 +76,7 @@ export class Directory {
       while (this.more && wanted()) await this.#listPage();
       return true;
     } catch (error) {
-      if (error.code !== 'lost') this.client.on.notice(`Couldn’t load more conversations. ${explain(error)}`);
+      if (error.code !== 'lost') this.client.on.notice(`${t('Couldn’t load more conversations.')} ${explain(error)}`);
       return false;
     } finally {
       this.listing = false;

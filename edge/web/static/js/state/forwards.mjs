@@ -2,6 +2,7 @@
 // then waits in the outbox, and later ones pass it. Sending it again would hold up the whole connection, so Forwards
 // asks for the original until that is back.
 
+import { t } from '../shared/i18n.mjs';
 import { awaitsOriginal } from './outbox.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -70,7 +71,7 @@ export class Forwards {
     const item = client.outbox.refresh(key);
     client.discard(key);
     if (!item || item.attemptsInDoubt) {
-      warn('This message may have been forwarded already. If it appears, you can delete it.');
+      warn(t('This message may have been forwarded already. If it appears, you can delete it.'));
     }
   }
 

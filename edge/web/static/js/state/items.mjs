@@ -6,6 +6,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { describeCall, endsAnswered, isCall, standingCalls } from './calls.mjs';
 import { caveat, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
+import { list, plural, t } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
@@ -14,34 +15,57 @@ import { repliesTo } from './summaries.mjs';
 const GROUP_WITHIN = 5 * 60_000;
 const MOST_LISTED = 5; // names in a notice
 const NOTICES = new Set(['join', 'leave', 'rename', 'topic', 'role', 'pin']); // what the server makes to say who is in a room, and what it is
+/** The sender of what is changed in the admin console. */
+export const ADMINISTRATOR = '@admin';
 /** What a `setting` event says, by its text. Events with other texts aren't shown. */
 const SETTINGS = new Map([
-  ['public', 'made this room public'],
-  ['private', 'made this room private'],
-  ['announcement', 'limited posting to owners'],
-  ['discussion', 'allowed all members to post'],
-  ['archived', 'archived this room'],
-  ['unarchived', 'unarchived this room'],
-  ['deleted', 'deleted this room'],
+  ['public', {
+    byMember: (name) => t('{name} made this room public', { name }),
+    byAdministrator: t('An administrator made this room public'),
+  }],
+  ['private', {
+    byMember: (name) => t('{name} made this room private', { name }),
+    byAdministrator: t('An administrator made this room private'),
+  }],
+  ['announcement', {
+    byMember: (name) => t('{name} limited posting to owners', { name }),
+    byAdministrator: t('An administrator limited posting to owners'),
+  }],
+  ['discussion', {
+    byMember: (name) => t('{name} allowed all members to post', { name }),
+    byAdministrator: t('An administrator allowed all members to post'),
+  }],
+  ['archived', {
+    byMember: (name) => t('{name} archived this room', { name }),
+    byAdministrator: t('An administrator archived this room'),
+  }],
+  ['unarchived', {
+    byMember: (name) => t('{name} unarchived this room', { name }),
+    byAdministrator: t('An administrator unarchived this room'),
+  }],
+  ['deleted', {
+    byMember: (name) => t('{name} deleted this room', { name }),
+    byAdministrator: t('An administrator deleted this room'),
+  }],
 ]);
 /** Likewise for the settings that operators or the server change. */
 const OPERATOR_SETTINGS = new Map([
-  ['default', 'New users now join this room automatically'],
-  ['optional', 'New users no longer join this room automatically'],
-  ['restored', 'This room was restored because its deletion was no longer authorized'],
+  ['default', t('New users now join this room automatically')],
+  ['optional', t('New users no longer join this room automatically')],
+  ['restored', t('This room was restored because its deletion was no longer authorized')],
 ]);
 const SELF_JOINS = ['public', 'invitation'].map((text) => btoa(text)); // the data of a join whose users have added themselves
 const UNDO = btoa('undo'); // the data of an event by which a server reverses a change that has lost a conflict
 /** What such a `setting` event says, by its text. */
 const RESTORED_SETTINGS = new Map([
-  ['public', 'This room is public again'],
-  ['private', 'This room is private again'],
-  ['announcement', 'Posting is limited to owners again'],
-  ['discussion', 'All members can post again'],
-  ['archived', 'This room is archived again'],
-  ['unarchived', 'This room is no longer archived'],
-  ['default', 'New users join this room automatically again'],
-  ['optional', 'New users no longer join this room automatically'],
+  ['public', t('This room is public again because of a conflicting change in another region')],
+  ['private', t('This room is private again because of a conflicting change in another region')],
+  ['announcement', t('Posting is limited to owners again because of a conflicting change in another region')],
+  ['discussion', t('All members can post again because of a conflicting change in another region')],
+  ['archived', t('This room is archived again because of a conflicting change in another region')],
+  ['unarchived', t('This room is no longer archived because of a conflicting change in another region')],
+  ['default', t('New users join this room automatically again because of a conflicting change in another region')],
+  ['optional', t('New users no longer join this room automatically because of a conflicting change in another region')],
 ]);
 const NONE = new Map(); // what most messages have of reactions
 
@@ -239,28 +263,98 @@ export function reactionOf(text) {
 // notice is what a join or leave says, whose text names the users, or a change of the room's name, topic or owners.
 export function notice({ kind, from, text = '', data }, nameOf = (user) => user, direct = false) {
   const outcome = data === UNDO && undone(kind, text, nameOf);
-  if (outcome) return `${outcome} because of a conflicting change in another region`;
-  const by = actorOf(from, nameOf);
-  if (kind === 'rename') return text ? `${by} renamed the room to “${text}”` : `${by} removed the room name`;
-  const [, change, banned] = (kind === 'setting' && /^(banned|unbanned) (\S+)$/.exec(text)) || [];
-  if (banned) return `${by} ${change} ${nameOf(banned)}`;
-  if (kind === 'setting') return SETTINGS.has(text) ? `${by} ${SETTINGS.get(text)}` : OPERATOR_SETTINGS.get(text) ?? '';
-  if (kind === 'join' && SELF_JOINS.includes(data)) {
-    return `${listed(text.split(' ').map((user, i) => (i < MOST_LISTED ? nameOf(user) : user)))} joined the room`;
+  if (outcome) return outcome;
+
+  const isAdministrator = from === ADMINISTRATOR;
+  const by = { name: isAdministrator ? from : nameOf(from), isAdministrator };
+  if (kind === 'rename') return renaming(by, text);
+  if (kind === 'topic') return topicChange(by, text);
+  if (kind === 'setting') return settingChange(by, text, nameOf);
+  if (kind === 'pin') {
+    return isAdministrator ? t('An administrator pinned a message') : t('{name} pinned a message', { name: by.name });
   }
-  if (kind === 'pin') return `${by} pinned a message`;
-  if (kind === 'topic') return text ? `${by} set the topic to “${text}”` : `${by} cleared the topic`;
-  if (kind === 'join' && direct) return `${by} started this conversation`;
+  if (kind === 'join' && SELF_JOINS.includes(data)) {
+    const joined = text.split(' ').map((user, i) => (i < MOST_LISTED ? nameOf(user) : user));
+    return plural(joined.length, '{names} joined the room', '{names} joined the room', { names: listed(joined) });
+  }
+  if (kind === 'join' && direct) {
+    return isAdministrator ? t('An administrator started this conversation')
+      : t('{name} started this conversation', { name: by.name });
+  }
+
   const [role, ...users] = kind === 'role' ? text.split(' ') : ['', ...text.split(' ')];
   const others = users.filter((user) => user !== from).map(nameOf);
-  if (role) return ownership(by, role, others);
-  if (others.length === 0) return `${by} ${kind === 'join' ? 'joined' : 'left'} the room`;
-  if (kind === 'leave') return `${by} removed ${listed(others)}`;
-  return `${by} ${users.length > others.length ? 'created this room and added' : 'added'} ${listed(others)}`;
+  return role ? ownership(by, role, others) : membership(by, kind, others, users.length > others.length);
+}
+
+/** @typedef {{name: string, isAdministrator: boolean}} Actor who has changed a room */
+
+/**
+ * @param {Actor} by
+ * @param {string} room its new name
+ */
+function renaming({ name, isAdministrator }, room) {
+  if (isAdministrator) {
+    return room ? t('An administrator renamed the room to “{room}”', { room })
+      : t('An administrator removed the room name');
+  }
+  return room ? t('{name} renamed the room to “{room}”', { name, room }) : t('{name} removed the room name', { name });
 }
 
 /**
- * Returns what is true again after an undo, if it is of a known kind. The event's sender had no part in it.
+ * @param {Actor} by
+ * @param {string} topic
+ */
+function topicChange({ name, isAdministrator }, topic) {
+  if (isAdministrator) {
+    return topic ? t('An administrator set the topic to “{topic}”', { topic })
+      : t('An administrator cleared the topic');
+  }
+  return topic ? t('{name} set the topic to “{topic}”', { name, topic }) : t('{name} cleared the topic', { name });
+}
+
+/**
+ * Returns what a `setting` event says, or '' if its text is unknown.
+ * @param {Actor} by
+ * @param {string} text
+ * @param {(user: string) => string} nameOf
+ */
+function settingChange({ name, isAdministrator }, text, nameOf) {
+  const [, change, user] = /^(banned|unbanned) (\S+)$/.exec(text) ?? [];
+  const values = { name, member: user ? nameOf(user) : '' };
+  if (change === 'banned') {
+    return isAdministrator ? t('An administrator banned {member}', values) : t('{name} banned {member}', values);
+  }
+  if (change === 'unbanned') {
+    return isAdministrator ? t('An administrator unbanned {member}', values) : t('{name} unbanned {member}', values);
+  }
+
+  const setting = SETTINGS.get(text);
+  if (!setting) return OPERATOR_SETTINGS.get(text) ?? '';
+  return isAdministrator ? setting.byAdministrator : setting.byMember(name);
+}
+
+/**
+ * Says who has joined or left a room.
+ * @param {Actor} by
+ * @param {string} kind
+ * @param {string[]} others the names of the users besides the actor
+ * @param {boolean} includesActor
+ */
+function membership({ name, isAdministrator }, kind, others, includesActor) {
+  const values = { name, names: listed(others) };
+  if (others.length === 0) {
+    return kind === 'join' ? t('{name} joined the room', values) : t('{name} left the room', values);
+  }
+  if (kind === 'leave') {
+    return isAdministrator ? t('An administrator removed {names}', values) : t('{name} removed {names}', values);
+  }
+  if (isAdministrator) return t('An administrator added {names}', values);
+  return includesActor ? t('{name} created this room and added {names}', values) : t('{name} added {names}', values);
+}
+
+/**
+ * Says what is true again after an undo, if it is of a known kind. The event's sender had no part in it.
  * @param {string} kind
  * @param {string} text
  * @param {(user: string) => string} nameOf
@@ -268,55 +362,88 @@ export function notice({ kind, from, text = '', data }, nameOf = (user) => user,
 function undone(kind, text, nameOf) {
   const [word, ...rest] = text.split(' ');
   const users = kind === 'join' || kind === 'leave' ? [word, ...rest] : rest;
-  const say = (one, several = one) => `${listed(users.map(nameOf))} ${users.length === 1 ? one : several}`;
-  if (kind === 'join') return say('was added back', 'were added back');
-  if (kind === 'leave') return say('was removed', 'were removed');
-  if (kind === 'role' && word === 'owner') return say('is an owner again', 'are owners again');
-  if (kind === 'role') return say('is no longer an owner', 'are no longer owners');
+  const names = () => listed(users.map(nameOf));
+  if (kind === 'join') {
+    return plural(users.length, '{names} was added back because of a conflicting change in another region',
+      '{names} were added back because of a conflicting change in another region', { names: names() });
+  }
+  if (kind === 'leave') {
+    return plural(users.length, '{names} was removed because of a conflicting change in another region',
+      '{names} were removed because of a conflicting change in another region', { names: names() });
+  }
+  if (kind === 'role' && word === 'owner') {
+    return plural(users.length, '{names} is an owner again because of a conflicting change in another region',
+      '{names} are owners again because of a conflicting change in another region', { names: names() });
+  }
+  if (kind === 'role') {
+    return plural(users.length, '{names} is no longer an owner because of a conflicting change in another region',
+      '{names} are no longer owners because of a conflicting change in another region', { names: names() });
+  }
   if (kind !== 'setting') return undefined;
-  if (word === 'banned') return say('is banned again');
-  if (word === 'unbanned') return say('is no longer banned');
+  if (word === 'banned') {
+    return t('{name} is banned again because of a conflicting change in another region', { name: names() });
+  }
+  if (word === 'unbanned') {
+    return t('{name} is no longer banned because of a conflicting change in another region', { name: names() });
+  }
   return RESTORED_SETTINGS.get(text);
 }
 
-/**
- * Returns the name of whoever has changed a room, at the start of a sentence.
- * @param {string} from
- * @param {(user: string) => string} nameOf
- */
-export const actorOf = (from, nameOf) => (from === '@admin' ? 'An administrator' : nameOf(from));
-
 // ownership says who owns a room now, or does no more.
-function ownership(from, role, others) {
-  const owners = others.length === 1 ? 'an owner' : 'owners';
+function ownership({ name, isAdministrator }, role, others) {
+  const n = others.length;
+  const values = { name, names: listed(others) };
   if (role === 'owner') {
-    if (others.length === 0) return `${from} is now an owner`;
-    return `${from} made ${listed(others)} ${owners}`;
+    if (n === 0) return t('{name} is now an owner', values);
+    return isAdministrator
+      ? plural(n, 'An administrator made {names} an owner', 'An administrator made {names} owners', values)
+      : plural(n, '{name} made {names} an owner', '{name} made {names} owners', values);
   }
-  return others.length === 0 ? `${from} is no longer an owner` : `${from} removed ${listed(others)} as ${owners}`;
+  if (n === 0) return t('{name} is no longer an owner', values);
+  return isAdministrator
+    ? plural(n, 'An administrator removed {names} as an owner', 'An administrator removed {names} as owners', values)
+    : plural(n, '{name} removed {names} as an owner', '{name} removed {names} as owners', values);
 }
 
 export function listed(names) {
-  if (names.length > MOST_LISTED) return `${names.slice(0, 4).join(', ')}, and ${names.length - 4} others`;
-  return names.length < 3 ? names.join(' and ') : `${names.slice(0, -1).join(', ')}, and ${names.at(-1)}`;
+  if (names.length <= MOST_LISTED) return list(names);
+  const [first, second, third, fourth] = names;
+  return plural(names.length - 4, '{first}, {second}, {third}, {fourth}, and {count} other',
+    '{first}, {second}, {third}, {fourth}, and {count} others', { first, second, third, fourth });
 }
 
 // contentOf says in words what a message without a text has.
 export function contentOf({ files, data, sealed, unreadable }) {
-  if (sealed && unreadable) return 'Encrypted message';
-  return files ? files.map(({ name }) => name).join(', ') : data ? 'App data' : '';
+  if (sealed && unreadable) return t('Encrypted message');
+  return files ? files.map(({ name }) => name).join(', ') : data ? t('App data') : '';
+}
+
+/**
+ * Translates the English in which the server lists a call, such as "Missed voice call" or "Video call, 2:05".
+ * @param {{from: string, text: string}} event
+ * @param {string} me
+ */
+function describeListedCall({ from, text }, me) {
+  const [, outcome, media, length] = /^(?:(missed|declined) )?(voice|video) call(?:, ([\d:]+))?$/
+    .exec(text.toLowerCase()) ?? [];
+  if (!media) return text;
+  if (outcome) return describeCall({ kind: `call_${outcome}`, from, text: media }, me);
+  if (!length) return media === 'video' ? t('Video call') : t('Voice call');
+
+  const seconds = length.split(':').reduce((sum, part) => sum * 60 + Number(part), 0);
+  return describeCall({ kind: 'call_ended', from, text: `${media} ${seconds}` }, me);
 }
 
 // lastWords is the one line that the list shows of an event. In a group, it names the author, as in a room.
 export function lastWords(event, me, direct, nameOf = (user) => user, isGroup = false) {
   if (isCall(event)) return describeCall(event, me, true); // no other end without seconds is listed
   // In a list, the server presents a call as a message.
-  if (event.key?.startsWith('call/') && event.text) {
-    return event.from === me ? event.text.replace(/^Missed/, 'Unanswered') : event.text;
-  }
+  if (event.key?.startsWith('call/') && event.text) return describeListedCall(event, me);
   if (event.kind !== 'message') return notice(event, nameOf, direct);
-  const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf) : contentOf(event) || 'Message deleted';
+  const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf)
+    : contentOf(event) || t('Message deleted');
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is
-  if (event.from === me) return `${caveat(event)}You: ${isolated}`;
-  return caveat(event) + (direct && !isGroup ? text : `${nameOf(event.from)}: ${isolated}`);
+  if (event.from === me) return caveat(event) + t('You: {message}', { message: isolated });
+  if (direct && !isGroup) return caveat(event) + text;
+  return caveat(event) + t('{name}: {message}', { name: nameOf(event.from), message: isolated });
 }

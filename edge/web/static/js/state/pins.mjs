@@ -1,5 +1,6 @@
 // Pins knows the pinned messages of a conversation, which anyone who can post there changes.
 
+import { plural } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
 
 const MOST = 100; // pinned messages in a conversation
@@ -82,7 +83,10 @@ export class Pins {
 
   // change pins a message, or ends that.
   async change(c, id, on) {
-    if (on && this.count(c) >= MOST) throw new Error(`You can pin up to ${MOST} messages here. Unpin one first.`);
+    if (on && this.count(c) >= MOST) {
+      throw new Error(plural(MOST, 'You can pin up to {count} message here. Unpin one first.',
+        'You can pin up to {count} messages here. Unpin one first.'));
+    }
     await this.client.request({ t: on ? 'pin' : 'unpin', conv: c.id, ref: id });
   }
 }

@@ -1,7 +1,7 @@
 // The directory of public rooms, and what owners can do with a room as a whole.
 
-import { count } from '../shared/format.mjs';
-import { actorOf, listed } from './items.mjs';
+import { plural, t } from '../shared/i18n.mjs';
+import { ADMINISTRATOR, listed } from './items.mjs';
 
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
@@ -25,8 +25,13 @@ import { actorOf, listed } from './items.mjs';
  * @param {boolean} isJoined
  */
 export function describeRoom({ member_count: members, announcement, archived, zone }, isJoined) {
-  const facts = [isJoined && 'Joined', archived && 'Archived', count(members, 'member'), announcement && 'Announcements'];
-  return [...facts, zone && `Stored in ${zone}`].filter(Boolean).join(' · ');
+  return [
+    isJoined && t('Joined'),
+    archived && t('Archived'),
+    plural(members, '{count} member', '{count} members'),
+    announcement && t('Announcements'),
+    zone && t('Stored in {zone}', { zone }),
+  ].filter(Boolean).join(' · ');
 }
 
 /**
@@ -34,8 +39,11 @@ export function describeRoom({ member_count: members, announcement, archived, zo
  * @param {{unreachable: string[], isIncomplete: boolean}} lookup
  */
 export function describeMissingRooms({ unreachable, isIncomplete }) {
-  if (unreachable.length === 0) return isIncomplete ? 'Some rooms may be missing. Try the beginning of the name.' : '';
-  return `Some rooms may be missing because ${listed(unreachable)} can’t be reached.`;
+  if (unreachable.length === 0) {
+    return isIncomplete ? t('Some rooms may be missing. Try the beginning of the name.') : '';
+  }
+  return plural(unreachable.length, 'Some rooms may be missing because {regions} can’t be reached.',
+    'Some rooms may be missing because {regions} can’t be reached.', { regions: listed(unreachable) });
 }
 
 export class Rooms {
@@ -134,8 +142,10 @@ export class Rooms {
     client.attachments.update();
     client.drafts.clear(`draft.${me}/${c.id}`);
     search.forget(c.id);
-    const who = by === me ? 'You' : actorOf(by, (user) => client.profiles.name(user));
-    client.on.notice(`${who} deleted “${c.title(me)}”.`);
+    const room = c.title(me);
+    if (by === me) client.on.notice(t('You deleted “{room}”.', { room }));
+    else if (by === ADMINISTRATOR) client.on.notice(t('An administrator deleted “{room}”.', { room }));
+    else client.on.notice(t('{name} deleted “{room}”.', { name: client.profiles.name(by), room }));
     client.on.changed();
   }
 }
