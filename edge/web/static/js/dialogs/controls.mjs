@@ -1,6 +1,7 @@
 // The fields and buttons of forms.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { form } from '../views/view_dialog.mjs';
 
 let fields = 0;
@@ -83,9 +84,9 @@ export function twice(f) {
     const [label, text] = [button.getAttribute('aria-label'), button.textContent];
     const what = label ?? text;
     button.dataset.asked = 'yes';
-    button.textContent = 'Confirm';
-    button.setAttribute('aria-label', `Confirm: ${what}`);
-    const told = h('span', { class: 'sr', role: 'alert' }, `${what}: press again to confirm`);
+    button.textContent = t('Confirm');
+    button.setAttribute('aria-label', t('Confirm: {label}', { label: what }));
+    const told = h('span', { class: 'sr', role: 'alert' }, t('{label}: press again to confirm', { label: what }));
     button.after(told);
     button.addEventListener('blur', () => { // the user has gone on
       delete button.dataset.asked;

@@ -2,6 +2,7 @@
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { fold } from '../shared/fold.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { Lookup } from '../state/lookup.mjs';
@@ -18,7 +19,25 @@ import { ORIGINAL_UNAVAILABLE } from '../views/view_unsent.mjs';
 
 const MOST = 50; // conversations and people listed
 const USERNAME = /^[\w.:@-]{1,64}$/;
-const SPOKEN = { 'Sending…': 'Sending', 'Waiting…': 'Waiting to send', Retry: 'Retry sending' }; // by a button's label
+
+/** The label of a target's button by its state, and what screen readers say instead. */
+const BUTTONS = {
+  ready: { label: t('Send'), spoken: (name) => t('Send to {name}', { name }) },
+  sending: { label: t('Sending…'), spoken: (name) => t('Sending to {name}', { name }) },
+  waiting: { label: t('Waiting…'), spoken: (name) => t('Waiting to send to {name}', { name }) },
+  sent: { label: t('Sent'), spoken: (name) => t('Sent to {name}', { name }) },
+  failed: { label: t('Retry'), spoken: (name) => t('Retry sending to {name}', { name }) },
+};
+
+/**
+ * Returns what screen readers call the button of a target.
+ * @param {keyof typeof BUTTONS} state
+ * @param {Target} target
+ */
+function spokenLabel(state, { title, isEncrypted }) {
+  const label = BUTTONS[state].spoken(title);
+  return isEncrypted ? t('{label}, encrypted', { label }) : label;
+}
 
 /**
  * A room, or a person with whom there may be no conversation yet.
@@ -29,19 +48,20 @@ const SPOKEN = { 'Sending…': 'Sending', 'Waiting…': 'Waiting to send', Retry
  * Returns what the row of a target says about its copy of the message.
  * @param {Client} client
  * @param {Forward | null | undefined} copy null until it is in the outbox, and undefined if there is none
- * @returns {{label: string, note?: string, canSend?: boolean, canCancel?: boolean}}
+ * @returns {{state: keyof typeof BUTTONS, note?: string, canSend?: boolean, canCancel?: boolean}}
  */
 function progressOf({ connection, outbox }, copy) {
-  if (copy === undefined) return { label: 'Send', canSend: true };
-  if (copy === null) return { label: 'Sending…' };
-  if (copy.isSent) return { label: 'Sent' };
+  if (copy === undefined) return { state: 'ready', canSend: true };
+  if (copy === null) return { state: 'sending' };
+  if (copy.isSent) return { state: 'sent' };
   if (!outbox.items.includes(copy)) { // another tab has sent or canceled it
-    return { label: 'Send', note: 'Check the conversation before you send this again.', canSend: true };
+    return { state: 'ready', note: t('Check the conversation before you send this again.'), canSend: true };
   }
 
-  if (copy.state === 'failed') return { label: 'Retry', note: `Not sent. ${copy.error}`, canSend: true };
-  if (awaitsOriginal(copy)) return { label: 'Waiting…', note: ORIGINAL_UNAVAILABLE, canCancel: true };
-  return connection.state === 'online' ? { label: 'Sending…' } : { label: 'Waiting…', note: 'Waiting for connection…' };
+  if (copy.state === 'failed') return { state: 'failed', note: `${t('Not sent.')} ${copy.error}`, canSend: true };
+  if (awaitsOriginal(copy)) return { state: 'waiting', note: ORIGINAL_UNAVAILABLE, canCancel: true };
+  if (connection.state === 'online') return { state: 'sending' };
+  return { state: 'waiting', note: t('Waiting for connection…') };
 }
 
 export function forward(client, c, item) {
@@ -53,8 +73,9 @@ export function forward(client, c, item) {
   const problem = h('p', { class: 'problem', role: 'alert' });
   const none = h('p', { class: 'hint', role: 'status' });
   const typed = () => search.input.value.trim().replace(/^[@#]/, '');
-  const search = field('To', '', {
-    type: 'search', autofocus: true, placeholder: c.zone ? 'Search rooms' : 'Search rooms and people', dir: 'auto',
+  const search = field(tAs('recipients', 'To'), '', {
+    type: 'search', autofocus: true, dir: 'auto',
+    placeholder: c.zone ? t('Search rooms') : t('Search rooms and people'),
     oninput: () => {
       offered = [];
       directory.search((!c.zone && !c.isEncrypted && typed()) || null);
@@ -82,7 +103,7 @@ export function forward(client, c, item) {
       offered = matches?.people.map((match) => match.user) ?? [];
       copies.delete(key);
       if (box.isConnected) setText(problem, (matches ?? error).message);
-      else client.on.notice(`Couldn’t forward the message. ${error.message}`);
+      else client.on.notice(`${t('Couldn’t forward the message.')} ${error.message}`);
     }
     update();
   };
@@ -97,20 +118,20 @@ export function forward(client, c, item) {
     face: (to) => ({
       ...to, picture: to.user ? profiles.of(to.user).picture : '', ...progressOf(client, copies.get(to.key)),
     }),
-    make: ({ picture, label, note, canSend, canCancel, ...to }) => h('li', {},
+    make: ({ picture, state, note, canSend, canCancel, ...to }) => h('li', {},
       avatar(to.user ?? to.title, to.user ? 'person' : 'room', '', { name: to.title, picture }),
       h('span', { class: 'member' }, h('strong', { class: to.isEncrypted && 'encrypted' }, h('bdi', {}, to.title)),
-        to.isEncrypted ? h('span', { class: 'meta' }, to.user ? 'Direct message' : 'Room')
+        to.isEncrypted ? h('span', { class: 'meta' }, to.user ? t('Direct message') : t('Room'))
           : to.user && to.user !== to.title && h('span', { class: 'meta' }, to.user),
         note && h('span', { class: 'meta', role: 'alert' }, note)),
       h('button', {
         class: 'link', type: 'button', 'aria-disabled': String(!canSend), onclick: () => send(to),
-        'aria-label': `${SPOKEN[label] ?? label} to ${to.title}${to.isEncrypted ? ', encrypted' : ''}`,
-      }, label),
+        'aria-label': spokenLabel(state, to),
+      }, BUTTONS[state].label),
       canCancel && h('button', {
-        class: 'link', type: 'button', 'aria-label': `Cancel forwarding to ${to.title}`,
+        class: 'link', type: 'button', 'aria-label': t('Cancel forwarding to {name}', { name: to.title }),
         onclick: ({ detail }) => detail < 2 && cancel(to), // not the end of a double click on Send
-      }, 'Cancel')),
+      }, t('Cancel'))),
   });
 
   /** @returns {Target} */
@@ -142,15 +163,18 @@ export function forward(client, c, item) {
     for (const { key } of found) if (!order.has(key)) order.set(key, order.size);
     found.sort((a, b) => order.get(a.key) - order.get(b.key));
     rows.update(found.slice(0, MOST));
-    const empty = directory.isLoading ? 'Searching…' : 'No results';
-    const hint = found.length === 0 ? empty : found.length > MOST ? 'Search to see more.' : '';
+    const empty = directory.isLoading ? t('Searching…') : t('No results');
+    const hint = found.length === 0 ? empty : found.length > MOST ? t('Search to see more.') : '';
     setText(none, directory.isIncomplete && !directory.isLoading ? KEEP_TYPING : hint);
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const box = dialog('Forward message', h('p', { class: 'quoted', dir: 'auto' }, preview), remarks(item),
-    c.zone && h('p', { class: 'hint' }, `This message can only be forwarded to rooms stored in ${c.zone}.`),
-    c.isEncrypted && h('p', { class: 'hint' }, 'This message can only be forwarded to encrypted conversations.'),
-    item.files && !c.isEncrypted && h('p', { class: 'hint' }, 'Attachments may become unavailable if the original message is deleted.'), search.el, list, none, problem);
+  const box = dialog(t('Forward message'), h('p', { class: 'quoted', dir: 'auto', lang: '' }, preview), remarks(item),
+    c.zone && h('p', { class: 'hint' },
+      t('This message can only be forwarded to rooms stored in {zone}.', { zone: c.zone })),
+    c.isEncrypted && h('p', { class: 'hint' }, t('This message can only be forwarded to encrypted conversations.')),
+    item.files && !c.isEncrypted && h('p', { class: 'hint' },
+      t('Attachments may become unavailable if the original message is deleted.')),
+    search.el, list, none, problem);
   update();
   box.addEventListener('close', client.onChange(update));
   box.addEventListener('close', client.onFrame('event', ({ from, key }) => { // also of a copy that another tab sent

@@ -1,6 +1,7 @@
 // The question to someone who opens an invite link.
 
 import { h } from '../shared/dom.mjs';
+import { isolate, t } from '../shared/i18n.mjs';
 import { describeLink } from '../state/accounts.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
@@ -10,8 +11,9 @@ import { hasAccounts } from '../views/view_signin.mjs';
  * @param {{room?: string, inviter?: string, inviter_name?: string}} link
  */
 export function invitedBy({ room, inviter, inviter_name: name }) {
-  if (!inviter) return 'You’ve been invited to a room.';
-  return `${name ? `${name} (${inviter})` : inviter} invited you to ${room || 'a room'}.`;
+  if (!inviter) return t('You’ve been invited to a room.');
+  const values = { name: name ? `${isolate(name)} (${inviter})` : inviter, room: room ?? '' };
+  return room ? t('{name} invited you to {room}.', values) : t('{name} invited you to a room.', values);
 }
 
 /**
@@ -34,7 +36,8 @@ export async function invited(client, token, joined) {
     return;
   }
   const intro = h('span', {}, invitedBy({}));
-  const box = dialog('Join this room?', h('p', {}, intro, ' Its members will see that you joined.'), form('Join', async () => {
+  const about = h('p', {}, intro, ' ', t('Its members will see that you joined.'));
+  const box = dialog(t('Join this room?'), about, form(t('Join'), async () => {
     const { id } = client.directory.take(await client.request({ t: 'join', invitation: token }));
     box.close();
     joined(id);
@@ -44,6 +47,6 @@ export async function invited(client, token, joined) {
   describeLink(`join=${token}`).then((link) => { intro.textContent = invitedBy(link); }, (error) => {
     if (error.field !== 'link' || !box.open) return; // Join may still work
     box.close();
-    dialog('This link doesn’t work', h('p', { role: 'alert' }, error.message));
+    dialog(t('This link doesn’t work'), h('p', { role: 'alert' }, error.message));
   });
 }

@@ -1,6 +1,7 @@
 // Reporting a message to the administrators, and banning someone from a room.
 
 import { h } from '../shared/dom.mjs';
+import { rich, t, tAs } from '../shared/i18n.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
@@ -10,10 +11,10 @@ import { remarks } from '../views/view_text.mjs';
 /** @import { Conversation } from '../state/conversation.mjs' */
 
 const REASONS = [
-  ['spam', 'Spam'],
-  ['harassment', 'Harassment or bullying'],
-  ['inappropriate', 'Inappropriate content'],
-  ['other', 'Something else'],
+  ['spam', t('Spam')],
+  ['harassment', t('Harassment or bullying')],
+  ['inappropriate', t('Inappropriate content')],
+  ['other', t('Something else')],
 ];
 
 /**
@@ -27,18 +28,20 @@ export function report(client, c, item) {
   const choices = REASONS.map(([value, label]) => h('label', {},
     h('input', { type: 'radio', name: 'reason', value, onchange: () => { reason = value; } }), label));
   const send = async () => {
-    if (!reason) throw new Error('Choose a reason.');
+    if (!reason) throw new Error(t('Choose a reason.'));
     await client.request({ t: 'report', conv: c.id, ref: item.id, reason, ...(c.isEncrypted && { text: item.text }) });
     box.close();
-    client.on.notice('Report sent');
+    client.on.notice(t('Report sent'));
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const box = dialog('Report message', h('p', { class: 'quoted', dir: 'auto' }, preview), remarks(item), form('Report', send,
-    h('fieldset', { class: 'choice reasons' }, h('legend', {}, 'What’s wrong with this message?'), choices),
-    c.isEncrypted && h('p', { class: 'hint' }, item.text ? 'This conversation is encrypted, so your report includes '
-      + 'the decrypted text of this message.' : 'This conversation is encrypted. Your report won’t include any content.'),
-    h('p', { class: 'hint' }, 'Administrators will see this message and your name, but nothing else from the ',
-      'conversation. The author won’t be told.')));
+  const quote = h('p', { class: 'quoted', dir: 'auto', lang: '' }, preview);
+  const box = dialog(t('Report message'), quote, remarks(item), form(tAs('verb', 'Report'), send,
+    h('fieldset', { class: 'choice reasons' }, h('legend', {}, t('What’s wrong with this message?')), choices),
+    c.isEncrypted && h('p', { class: 'hint' }, item.text
+      ? t('This conversation is encrypted, so your report includes the decrypted text of this message.')
+      : t('This conversation is encrypted. Your report won’t include any content.')),
+    h('p', { class: 'hint' }, t('Administrators will see this message and your name, but nothing else from the '
+      + 'conversation. The author won’t be told.'))));
 }
 
 /**
@@ -65,11 +68,12 @@ export function confirmBan(client, c, user) {
     return;
   }
   const name = client.profiles.name(user);
-  const el = form('Ban', async () => {
+  const who = h('span', { dir: 'auto' }, h('bdi', {}, name), name !== user && ` (${user})`);
+  const el = form(tAs('verb', 'Ban'), async () => {
     await client.ban(c.id, user);
     box.close();
-  }, h('p', {}, h('bdi', {}, name), name !== user && ` (${user})`, ' and their bots will be removed from this room. ',
-    'They can’t rejoin, even with an invite link, until they’re unbanned.'));
+  }, h('p', {}, rich('{name} and their bots will be removed from this room. '
+    + 'They can’t rejoin, even with an invite link, until they’re unbanned.', { name: who })));
   el.classList.add('destructive');
-  const box = dialog('Ban from this room?', el);
+  const box = dialog(t('Ban from this room?'), el);
 }

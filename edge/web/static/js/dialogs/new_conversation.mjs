@@ -1,5 +1,6 @@
 // The dialog that starts a conversation.
 
+import { plural, t, tAs } from '../shared/i18n.mjs';
 import { uuid } from '../shared/random.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { field, select, toggle } from './controls.mjs';
@@ -11,23 +12,25 @@ const MAX_GROUP = 9; // people, including the user
 
 // newConversation starts a direct conversation, a group or a room. isPublic starts with the choice of a public room.
 export function newConversation(client, onOpen, isPublic = false) {
-  const whom = people(client, 'To', 'Separate names with commas. For notes to self, enter your own name.', { autofocus: !isPublic });
+  const whom = people(client, tAs('recipients', 'To'),
+    t('Separate names with commas. For notes to self, enter your own name.'), { autofocus: !isPublic });
   const nameProps = { dir: 'auto', autocapitalize: 'sentences', autofocus: isPublic };
-  const name = field('Room name', 'Leave blank for a direct or group message.', nameProps);
+  const name = field(t('Room name'), t('Leave blank for a direct or group message.'), nameProps);
   const { toggles, changes } = accessToggles({ isPublic });
   let isEncrypted = false;
-  const encryption = toggle('End-to-end encryption (beta)', 'Only members can read messages, not the server or its '
-    + 'administrators. Up to 100 people. You can’t change this later.', false, (isOn) => {
+  const encryption = toggle(t('End-to-end encryption (beta)'), t('Only members can read messages, not the server or '
+    + 'its administrators. Up to 100 people. You can’t change this later.'), false, (isOn) => {
     isEncrypted = toggles[0].hidden = isOn;
   });
   const zones = client.connection.welcome?.zones ?? [];
-  const residency = select('Data residency', 'Only people whose home region is in the zone can join. You can’t change this later.',
-    [['', 'No restriction'], ...zones.map((zone) => [zone, `Store only in ${zone}`])]);
+  const residency = select(t('Data residency'),
+    t('Only people whose home region is in the zone can join. You can’t change this later.'),
+    [['', t('No restriction')], ...zones.map((zone) => [zone, t('Store only in {zone}', { zone })])]);
   let key = '';
   // A repeat of the same words, after an answer was lost, makes no second room.
   const changed = () => { key = uuid(); };
   changed();
-  const box = dialog('New conversation', form('Create', () => whom.withNames(async (typed) => {
+  const box = dialog(t('New conversation'), form(t('Create'), () => whom.withNames(async (typed) => {
     const members = typed.length > 1 ? typed.filter((user) => user !== client.me) : typed;
     const room = entered(name, 'name');
     const isEncryptedGroup = isEncrypted && !room && members.length > 1;
@@ -35,12 +38,14 @@ export function newConversation(client, onOpen, isPublic = false) {
     if (isEncrypted) access.public = undefined;
     const zone = residency.input.value || undefined;
     if (!room && !isEncryptedGroup && zone) {
-      throw new Error('Enter a room name. Direct messages can’t be restricted to a zone.');
+      throw new Error(t('Enter a room name. Direct messages can’t be restricted to a zone.'));
     }
-    if (!room && (access.public || access.announcement)) throw new Error('Enter a room name.');
-    if (!room && members.length === 0) throw new Error('Add at least one person, or enter a room name.');
+    if (!room && (access.public || access.announcement)) throw new Error(t('Enter a room name.'));
+    if (!room && members.length === 0) throw new Error(t('Add at least one person, or enter a room name.'));
     if (!room && !isEncrypted && members.length >= MAX_GROUP) {
-      throw new Error(`A group message can have up to ${MAX_GROUP} people. Enter a room name to create a room.`);
+      throw new Error(plural(MAX_GROUP,
+        'A group message can have up to {count} person. Enter a room name to create a room.',
+        'A group message can have up to {count} people. Enter a room name to create a room.'));
     }
     const kind = members.length > 1 ? 'group' : 'dm';
     const fields = room ? { kind: 'room', name: room, key, zone, ...access } : { kind };

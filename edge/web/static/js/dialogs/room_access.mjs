@@ -1,5 +1,6 @@
 // The fields with which a room is created and edited.
 
+import { t } from '../shared/i18n.mjs';
 import { tooLong } from '../views/view_composer.mjs';
 import { toggle } from './controls.mjs';
 
@@ -31,8 +32,10 @@ export function accessToggles({ isPublic = false, isAnnouncement = false, isEncr
     else changes[name] = isOn;
   });
   const toggles = [
-    setting('public', 'Public room', 'Anyone can find this room, join it, and read all of its history.', isPublic),
-    setting('announcement', 'Announcement room', 'Only owners can post. Members can read and react.', isAnnouncement),
+    setting('public', t('Public room'),
+      t('Anyone can find this room, join it, and read all of its history.'), isPublic),
+    setting('announcement', t('Announcement room'),
+      t('Only owners can post. Members can read and react.'), isAnnouncement),
   ];
   toggles[0].hidden = isEncrypted;
   return { toggles, changes };

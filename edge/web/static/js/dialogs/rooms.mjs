@@ -1,6 +1,7 @@
 // The directory of public rooms, and the question before joining one from a search.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
 import { arrows, dialog, form } from '../views/view_dialog.mjs';
@@ -23,10 +24,10 @@ export function confirmJoin(client, room, onJoined) {
     box.close();
     onJoined(room.id);
   };
-  const box = dialog(`Join ${room.name}?`,
-    room.topic && h('p', { class: 'topic', dir: 'auto' }, room.topic),
+  const box = dialog(t('Join {room}?', { room: room.name }),
+    room.topic && h('p', { class: 'topic', dir: 'auto', lang: '' }, room.topic),
     h('p', { class: 'hint' }, describeRoom(room, false)),
-    form('Join', join));
+    form(t('Join'), join));
   box.querySelector('.primary').focus();
 }
 
@@ -37,17 +38,17 @@ export class RoomBrowser {
   #lookup;
   #rows;
   #isJoining = false;
-  #list = h('ul', { class: 'members rooms', 'aria-label': 'Public rooms' });
+  #list = h('ul', { class: 'members rooms', 'aria-label': t('Public rooms') });
   #status = h('p', { class: 'hint', role: 'status' });
   #problem = h('p', { class: 'problem', role: 'alert' });
-  #search = field('Search rooms', '', {
+  #search = field(t('Search rooms'), '', {
     type: 'search',
-    placeholder: 'Name or topic',
+    placeholder: t('Name or topic'),
     autofocus: true,
     dir: 'auto',
   });
-  #more = h('button', { class: 'link', type: 'button', onclick: () => this.#showMore() }, 'Show more');
-  #retry = h('button', { class: 'link', type: 'button', onclick: () => this.#reload() }, 'Try again');
+  #more = h('button', { class: 'link', type: 'button', onclick: () => this.#showMore() }, t('Show more'));
+  #retry = h('button', { class: 'link', type: 'button', onclick: () => this.#reload() }, t('Try again'));
 
   /**
    * @param {Client} client
@@ -66,11 +67,11 @@ export class RoomBrowser {
       on.create();
     };
     /** @type {HTMLDialogElement} */
-    this.box = dialog('Browse rooms',
+    this.box = dialog(t('Browse rooms'),
       this.#search.el,
       h('div', { class: 'room-results' }, this.#status, this.#retry, this.#list, this.#more),
       this.#problem,
-      h('button', { class: 'secondary', type: 'button', onclick: create }, 'Create a public room'));
+      h('button', { class: 'secondary', type: 'button', onclick: create }, t('Create a public room')));
     this.box.classList.add('room-browser');
     this.box.addEventListener('input', () => this.#searched());
     this.box.addEventListener('keydown', (event) => this.#key(event));
@@ -83,26 +84,26 @@ export class RoomBrowser {
     this.#rows.update([...new Map(results.map((room) => [room.id, room])).values()]); // a renamed one can come twice
     this.#lookup.retryMissing();
     const missing = describeMissingRooms(this.#lookup);
-    const none = query ? 'No rooms found' : 'No public rooms yet';
+    const none = query ? t('No rooms found') : t('No public rooms yet');
     const empty = results.length === 0 ? none : '';
-    setText(this.#status, isLoading ? empty && 'Loading…' : error || missing || empty);
+    setText(this.#status, isLoading ? empty && t('Loading…') : error || missing || empty);
     this.#more.hidden = !hasMore;
     this.#retry.hidden = isLoading || !(error || missing);
   }
 
   /** @param {{room: Room, isJoined: boolean}} face */
   #row({ room, isJoined }) {
-    const action = isJoined ? 'Open' : 'Join';
+    const action = isJoined ? tAs('verb', 'Open') : t('Join');
     return h('li', {},
       avatar(room.name, 'room'),
       h('span', { class: 'member' },
         h('strong', {}, h('bdi', {}, room.name)),
         h('span', { class: 'meta' }, describeRoom(room, isJoined)),
-        room.topic && h('span', { class: 'quoted' }, h('bdi', {}, room.topic))),
+        room.topic && h('span', { class: 'quoted', lang: '' }, h('bdi', {}, room.topic))),
       h('button', {
         class: isJoined ? 'secondary' : 'primary',
         type: 'button',
-        'aria-label': `${action} ${room.name}`,
+        'aria-label': isJoined ? t('Open {room}', { room: room.name }) : t('Join {room}', { room: room.name }),
         onclick: () => this.#enter(room),
       }, action));
   }

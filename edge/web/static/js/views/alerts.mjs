@@ -5,6 +5,7 @@ import { totalBadge } from '../state/badges.mjs';
 import { describeCall, isCall } from '../state/calls.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { clip } from '../shared/format.mjs';
+import { isolate, number, t } from '../shared/i18n.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -83,7 +84,9 @@ export class Alerts {
       : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
-    const body = c.isOneToOne && !thread ? words : `${nameOf(from)}${thread ? ' replied in a thread' : ''}: ${words}`;
+    const said = { name: nameOf(from), message: words };
+    const body = thread ? t('{name} replied in a thread: {message}', said)
+      : c.isOneToOne ? words : t('{name}: {message}', said);
     const data = { conv: c.id, event: idOf(event), ...(thread && { thread }) };
     this.notified.add(c.id);
     const options = { body: caveat(event) + body, tag: c.id, renotify: true, silent: true, data };
@@ -121,7 +124,7 @@ export class Alerts {
     this.#closePushed(unread);
     const { count: n, text, isBold } = totalBadge(this.client, unread);
     const prefix = text ? `(${text}) ` : isBold ? '• ' : '';
-    const title = `${prefix}${name && `${clip(name, 60)} – `}${teamName()}`;
+    const title = `${prefix}${name && `${isolate(clip(name, 60))} – `}${teamName()}`;
     if (document.title !== title) document.title = title;
     const shown = `${prefix}${n}`;
     if (this.shown === shown) return;
@@ -160,8 +163,12 @@ export const allowed = () => isPossible() && Notification.permission === 'grante
 
 // allow turns notifications on. The browser asks the user, if it has not done so before.
 export async function allow(client) {
-  if (!isPossible()) throw new Error('Notifications aren’t available here. Open Parley over HTTPS in a browser that supports them.');
-  if (await Notification.requestPermission() !== 'granted') throw new Error('Notifications are blocked. Allow them for this site in your browser settings.');
+  if (!isPossible()) {
+    throw new Error(t('Notifications aren’t available here. Open Parley over HTTPS in a browser that supports them.'));
+  }
+  if (await Notification.requestPermission() !== 'granted') {
+    throw new Error(t('Notifications are blocked. Allow them for this site in your browser settings.'));
+  }
   settings.set('notify', 'on');
   await subscribe(client).catch((error) => client.on.notice(error.message));
 }
@@ -218,6 +225,6 @@ async function numbered(href, n) {
   draw.font = 'bold 30px sans-serif';
   draw.textAlign = 'center';
   draw.textBaseline = 'middle';
-  if (n > 0) draw.fillText(n > 9 ? '9+' : String(n), SIZE - 20, 22, 36);
+  if (n > 0) draw.fillText(n > 9 ? `${number(9)}+` : number(n), SIZE - 20, 22, 36);
   return canvas.toDataURL();
 }

@@ -2,7 +2,7 @@
 // screen readers would read a changed line without the others.
 
 import { h } from '../shared/dom.mjs';
-import { count } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { contentOf } from '../state/items.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
@@ -30,14 +30,23 @@ export class Announcer {
     if (news.length === 0) return;
     for (const { event } of news) event.fresh = false;
     if (this.waiting.length === 0) setTimeout(() => this.#addLines(), COLLECT_FOR);
-    this.waiting.push(...news.map((item) => ({ ...item, by: caveat(item) + nameOf(item.event.from), words: item.text && withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) })));
+    this.waiting.push(...news.map((item) => ({
+      ...item, warnings: caveat(item), by: nameOf(item.event.from),
+      words: item.text && withNames(plain(item.text, authorOf(item)), item.mentions, nameOf),
+    })));
   }
 
   #addLines() {
-    const lines = this.waiting.length > MAX_READ ? [`${count(this.waiting.length, 'new message')}`]
-      : this.waiting.map(({ type, by, text, words, event }) => (type === 'message' ? `${by}: ${[words, event.files && contentOf(event)].filter(Boolean).join(' ')}` : text));
+    const { length } = this.waiting;
+    const lineOf = ({ type, warnings, by, text, words, event }) => {
+      if (type !== 'message') return h('p', {}, text);
+      const message = [words, event.files && contentOf(event)].filter(Boolean).join(' ');
+      return h('p', { lang: '' }, warnings + t('{name}: {message}', { name: by, message }));
+    };
+    const lines = length > MAX_READ ? [h('p', {}, plural(length, '{count} new message', '{count} new messages'))]
+      : this.waiting.map(lineOf);
     this.waiting = [];
-    this.el.append(...lines.map((text) => h('p', {}, text)));
+    this.el.append(...lines);
     while (this.el.children.length > LINES) this.el.firstChild.remove();
   }
 }

@@ -3,6 +3,7 @@
 
 import { h, icon, setText } from '../shared/dom.mjs';
 import { few } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 
@@ -17,7 +18,7 @@ export class ActivityLink {
   #view = null;
   #badge = h('span', { class: 'dot number', 'aria-hidden': 'true' });
   #button = h('button', { class: 'side-link', type: 'button', onclick: () => this.open() },
-    icon('inbox'), h('span', { class: 'side-link-title' }, 'Activity'), ' ', this.#badge);
+    icon('inbox'), h('span', { class: 'side-link-title' }, t('Activity')), ' ', this.#badge);
   el = h('div', { class: 'side-links', hidden: true }, this.#button);
 
   /**
@@ -84,7 +85,8 @@ export class ActivityLink {
     this.#badge.hidden = !number;
     setText(this.#badge, number);
     this.#button.classList.toggle('unread', count > 0);
-    this.#button.ariaLabel = number ? `Activity, ${number} unread` : null;
+    this.#button.ariaLabel = number
+      ? plural(count, 'Activity, {count} unread', 'Activity, {count} unread', { count: number }) : null;
     if (!isSupported) this.close();
     if (this.isOpen) this.#view?.update();
   }

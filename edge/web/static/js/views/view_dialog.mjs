@@ -1,12 +1,14 @@
 // What all dialogs and their forms have in common, and the menu of a message.
 
 import { h, icon, iconButton } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 // dialog shows a box above the page until it is closed, and gives the focus back then, unless what was chosen in it has
 // put the focus elsewhere.
 export function dialog(title, ...body) {
   return modal(h('dialog', { class: 'dialog', 'aria-label': title },
-    h('div', { class: 'dialog-head' }, h('h2', { dir: 'auto' }, title), iconButton('close', 'Close', (event) => event.target.closest('dialog').close())),
+    h('div', { class: 'dialog-head' }, h('h2', { dir: 'auto' }, title),
+      iconButton('close', t('Close'), (event) => event.target.closest('dialog').close())),
     ...body));
 }
 
@@ -42,7 +44,7 @@ export function modal(el) {
  * @param {Node} [content.details]
  * @param {() => void} [content.after] is called once it is closed
  */
-export function menu(beside, { name = 'Message actions', quick = [], groups, details, after = () => {} }) {
+export function menu(beside, { name = t('Message actions'), quick = [], groups, details, after = () => {} }) {
   const item = (className, label, run, ...face) => h('button', {
     type: 'button', role: 'menuitem', class: className, 'aria-label': label,
     onclick: () => {
@@ -51,10 +53,10 @@ export function menu(beside, { name = 'Message actions', quick = [], groups, det
     },
   }, face);
   const entry = ([symbol, label, run, style = '']) =>
-    item(`entry ${style}`, style === 'chosen' ? `${label}, selected` : label, run, icon(symbol), label);
+    item(`entry ${style}`, style === 'chosen' ? t('{label}, selected', { label }) : label, run, icon(symbol), label);
   const el = h('dialog', { class: 'menu', 'aria-label': name, onkeydown: (event) => arrows(event, '[role=menuitem]', el) },
     h('div', { role: 'menu', 'aria-label': name },
-      quick.length > 0 && h('div', { class: 'quick', role: 'group', 'aria-label': 'Quick reactions' },
+      quick.length > 0 && h('div', { class: 'quick', role: 'group', 'aria-label': t('Quick reactions') },
         quick.map(([face, label, run]) => item('emoji', label, run, face))),
       groups.map((group) => group.some(Boolean) && h('div', { role: 'group' }, group.filter(Boolean).map(entry)))),
     details);

@@ -2,6 +2,7 @@
 
 import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
 import { bytes } from '../shared/format.mjs';
+import { isolate, t } from '../shared/i18n.mjs';
 import { mediaKind } from '../shared/media.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
 import { modal } from './view_dialog.mjs';
@@ -28,7 +29,7 @@ export const shownName = (name) => name.replace(/[\u061c\u200e\u200f\u202a-\u202
 export function picture(conv, file, url) {
   const { name, width, height, preview } = file;
   const small = /^[A-Za-z0-9+/=]+$/.test(preview ?? '') ? `data:image/jpeg;base64,${preview}` : EMPTY;
-  const image = h('img', { src: small, alt: shownName(name) });
+  const image = h('img', { src: small, alt: shownName(name), lang: '' });
   fit(image, width, height);
   const problem = h('span', { class: 'problem' });
   const load = async () => {
@@ -64,20 +65,20 @@ function fit(image, width, height) {
 // decoded resolves with an image that is ready to be shown.
 async function decoded(src) {
   const image = Object.assign(new Image(), { src });
-  await image.decode().catch(() => { throw new Error('Couldn’t load this image. Click to try again.'); });
+  await image.decode().catch(() => { throw new Error(t('Couldn’t load this image. Click to try again.')); });
   return image;
 }
 
 // enlarge shows a picture as large as the window allows. Its thumbnail stands in until the original has loaded.
 function enlarge(thumbnail, src, file) {
   const name = shownName(file.name);
-  const image = h('img', { src: thumbnail.src, alt: name });
+  const image = h('img', { src: thumbnail.src, alt: name, lang: '' });
   image.style.width = `min(${file.width}px, (100dvh - 70px) * ${file.width / file.height})`;
   decoded(src).then(() => { image.src = src; }, () => {}); // the link shows why
   const el = h('dialog', { class: 'picture-dialog', 'aria-label': name }, image,
-    h('div', { class: 'picture-bar' }, h('bdi', {}, name),
-      link(src, file.name, isDecrypted(src) ? 'Download' : 'Open original'),
-      iconButton('close', 'Close', () => el.close(), { autofocus: true })));
+    h('div', { class: 'picture-bar' }, h('bdi', { lang: '' }, name),
+      link(src, file.name, isDecrypted(src) ? t('Download') : t('Open original')),
+      iconButton('close', t('Close'), () => el.close(), { autofocus: true })));
   modal(el);
 }
 
@@ -87,7 +88,7 @@ function player(conv, file, url) {
   const kind = mediaKind(type);
   const media = h(kind, { controls: true, playsinline: true, preload: 'metadata', 'aria-label': shownName(name) });
   const problem = h('span', {});
-  const retry = h('button', { type: 'button', class: 'link', tabindex: -1, onclick: () => load() }, 'Retry');
+  const retry = h('button', { type: 'button', class: 'link', tabindex: -1, onclick: () => load() }, t('Retry'));
   const notice = h('p', { class: 'player-problem', hidden: true }, problem, ' ', retry);
   const show = (text) => {
     setText(problem, text);
@@ -107,7 +108,9 @@ function player(conv, file, url) {
       show(error.message);
     }
   };
-  media.addEventListener('error', () => show(`Couldn’t play this ${kind}.`));
+  media.addEventListener('error', () => {
+    show(kind === 'video' ? t('Couldn’t play this video.') : t('Couldn’t play this audio.'));
+  });
   load();
   return h('div', { class: `player ${kind}`, 'data-keep': id }, media, notice);
 }
@@ -123,7 +126,8 @@ function row(conv, file, url) {
       open(url(conv, file), name).catch((error) => setText(problem, error.message));
     },
   }, h('span', { class: 'file-icon' }, icon('file')),
-  h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, kind && `${kind} · `, bytes(size)), problem));
+  h('span', { class: 'file-name' }, h('bdi', { lang: '' }, shownName(name)), ' ',
+    h('span', { class: 'meta' }, kind && `${isolate(kind)} · `, bytes(size)), problem));
 }
 
 // open shows a file in a tab of its own, or saves it, as the server says.
@@ -143,18 +147,21 @@ export class AddedFiles {
   // on: { remove(upload), toggleLocation(upload) }
   constructor(on) {
     this.uploads = new Map(); // key -> upload
-    this.el = h('ul', { class: 'added', 'aria-label': 'Attachments', hidden: true });
+    this.el = h('ul', { class: 'added', 'aria-label': t('Attachments'), hidden: true });
     this.rows = new Rows(this.el, {
       face: (upload) => {
         const { name, size, state, problem, location } = upload;
         return { key: this.#key(upload), name, size: bytes(size), state, problem, location };
       },
       make: ({ key, name, size, state, problem, location }) => h('li', { class: state }, this.#picture(key),
-        h('span', { class: 'file-name' }, h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, size),
+        h('span', { class: 'file-name' }, h('bdi', { lang: '' }, shownName(name)), ' ',
+          h('span', { class: 'meta' }, size),
           location && locationChoice(location, () => on.toggleLocation(this.uploads.get(key))),
-          problem && h('span', { class: state === 'failed' ? 'problem' : 'meta', role: 'alert' }, state === 'failed' ? `Upload failed. ${problem}` : problem)),
-        state !== 'failed' && state !== 'done' && h('progress', { max: 100, value: 0, 'aria-label': `Uploading ${name}` }),
-        iconButton('close', `Remove ${name}`, () => on.remove(this.uploads.get(key)))),
+          problem && h('span', { class: state === 'failed' ? 'problem' : 'meta', role: 'alert' },
+            state === 'failed' ? `${t('Upload failed.')} ${problem}` : problem)),
+        state !== 'failed' && state !== 'done'
+          && h('progress', { max: 100, value: 0, 'aria-label': t('Uploading {file}', { file: name }) }),
+        iconButton('close', t('Remove {file}', { file: name }), () => on.remove(this.uploads.get(key)))),
     });
     this.keys = new WeakMap();
     this.last = 0;
@@ -192,8 +199,8 @@ export class AddedFiles {
 // locationChoice says whether a file will show where it was made, and lets the user change that.
 function locationChoice(location, onclick) {
   const isRemoved = location === 'removed';
-  return h('span', { class: 'meta location' }, isRemoved ? 'Location removed' : 'Includes location', ' · ',
-    h('button', { type: 'button', class: 'link', onclick }, isRemoved ? 'Send original' : 'Remove location'));
+  return h('span', { class: 'meta location' }, isRemoved ? t('Location removed') : t('Includes location'), ' · ',
+    h('button', { type: 'button', class: 'link', onclick }, isRemoved ? t('Send original') : t('Remove location')));
 }
 
 // measure notes the size of pictures, so that they take their room at once where they are sent.

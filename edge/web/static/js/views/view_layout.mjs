@@ -2,6 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { exactTime } from '../shared/format.mjs';
+import { language } from '../shared/i18n.mjs';
 import { sectionsOf } from '../shared/layout.mjs';
 
 /**
@@ -25,6 +26,6 @@ export function laidOut(text, data, write) {
  */
 function drawPart({ role, text, isShort, ts }, write) {
   const el = h('div', { class: `part part-${role}${isShort ? ' short' : ''}` }, text && write(text));
-  if (ts) el.lastElementChild?.append(' · ', h('time', {}, exactTime(ts)));
+  if (ts) el.lastElementChild?.append(' · ', h('time', { lang: language }, exactTime(ts)));
   return el;
 }

@@ -1,6 +1,7 @@
 // What takes the place of the message field where a member can't post, and says why.
 
 import { h, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -21,7 +22,7 @@ export class ReadOnlyView {
     this.#client = client;
     const unarchive = () => this.#conversation && client.rooms.configure(this.#conversation, { archived: false })
       .catch((error) => client.on.notice(error.message));
-    this.#unarchive = h('button', { class: 'link', type: 'button', onclick: unarchive }, 'Unarchive');
+    this.#unarchive = h('button', { class: 'link', type: 'button', onclick: unarchive }, t('Unarchive'));
     const onkeydown = (/** @type {KeyboardEvent} */ { key }) => key === 'Escape' && onEscape();
     /** @type {HTMLElement} It takes the focus whenever the field would. */
     this.el = h('p', { class: 'read-only', role: 'status', tabindex: -1, hidden: true, onkeydown },
@@ -34,11 +35,12 @@ export class ReadOnlyView {
     const { profiles, me } = this.#client;
     const other = c.other(me)?.user;
     if (other) profiles.freshen(other);
-    const gone = other && profiles.of(other).deactivated && `${profiles.name(other)}’s account is deactivated.`;
+    const gone = other && profiles.of(other).deactivated
+      && t('{name}’s account is deactivated.', { name: profiles.name(other) });
     this.el.hidden = !c.member || (c.canPost && !gone);
     this.#unarchive.hidden = !(c.isArchived && c.isOwned);
-    const archived = 'This room is archived. You can read and search it, but not post.';
-    const reason = c.obstacle?.text ?? (c.isArchived ? archived : 'Only owners can post in this room.');
+    const archived = t('This room is archived. You can read and search it, but not post.');
+    const reason = c.obstacle?.text ?? (c.isArchived ? archived : t('Only owners can post in this room.'));
     this.#resolve.hidden = !c.obstacle?.action;
     setText(this.#resolve, c.obstacle?.action ?? '');
     if (!this.el.hidden) setText(this.#reason, gone || reason);

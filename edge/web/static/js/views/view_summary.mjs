@@ -1,7 +1,8 @@
 // How threads appear in their conversation: a summary below each first message, and a button for the unread ones.
 
 import { avatar, h, icon, setText } from '../shared/dom.mjs';
-import { clip, count, few, when } from '../shared/format.mjs';
+import { clip, few, when } from '../shared/format.mjs';
+import { plural, rich, t } from '../shared/i18n.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { withNames } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
@@ -14,8 +15,17 @@ import { NOTHING } from '../state/thread_mark.mjs';
 /** @import { Item } from '../state/summaries.mjs' */
 /** @import { ThreadMark } from '../state/thread_mark.mjs' */
 
-const NEXT_UNREAD = 'Next unread thread';
 const PREVIEW = 120; // characters
+
+/**
+ * Shows only the element of a sentence, and leaves the words around it to screen readers.
+ * @param {(string | Node)[]} parts
+ */
+function spoken(parts) {
+  const at = parts.findIndex((part) => typeof part !== 'string');
+  const hidden = (/** @type {typeof parts} */ words) => words.join('') && h('span', { class: 'sr' }, words.join(''));
+  return [hidden(parts.slice(0, at)), parts[at], hidden(parts.slice(at + 1))];
+}
 
 /**
  * Returns all that the summary of a message shows.
@@ -33,6 +43,7 @@ export function summaryFace({ replies, summary }, mark, profiles, conv) {
     replies,
     people: participants.map((user) => ({ user, name: nameOf(user), picture: profiles.of(user).picture })),
     unread: few(unread.replies, unread.more),
+    unreadCount: unread.replies,
     isMention: unread.mentions > 0,
     at: last ? when(last.ts) : '',
     last: last && words && !last.isInRoom ? { by: nameOf(last.from), text: caveat(last) + clip(words, PREVIEW) } : null,
@@ -43,16 +54,18 @@ export function summaryFace({ replies, summary }, mark, profiles, conv) {
  * @param {ReturnType<typeof summaryFace>} face
  * @param {() => void} open
  */
-export function drawSummary({ replies, people, unread, isMention, at, last }, open) {
+export function drawSummary({ replies, people, unread, unreadCount, isMention, at, last }, open) {
   const faces = people.map(({ user, ...profile }) => avatar(user, 'person', '', profile));
   const names = listed(people.map(({ name }) => name));
-  return h('button', { type: 'button', class: 'replies', tabindex: -1, title: 'View thread', onclick: open },
+  const total = h('strong', {}, plural(replies, '{count} reply', '{count} replies'));
+  const news = plural(unreadCount, '{count} new', '{count} new', { count: unread });
+  return h('button', { type: 'button', class: 'replies', tabindex: -1, title: t('View thread'), onclick: open },
     names && h('span', { class: 'participants', title: names }, faces),
-    h('strong', {}, count(replies, 'reply', 'replies')),
-    names && h('span', { class: 'sr' }, ` from ${names}. `),
-    unread && h('span', { class: 'dot number' }, `${isMention ? '@ ' : ''}${unread} new`),
-    at && h('time', {}, h('span', { class: 'sr' }, ' Last reply '), at, ' '),
-    last && h('span', { class: 'last-reply' }, h('bdi', {}, last.by), ': ', h('bdi', {}, last.text)));
+    names ? spoken([...rich('{replies} from {names}.', { replies: total, names }), ' ']) : total,
+    unread && h('span', { class: 'dot number' }, `${isMention ? '@ ' : ''}${news}`),
+    at && h('time', {}, spoken([' ', ...rich('Last reply {time}', { time: document.createTextNode(at) })]), ' '),
+    last && h('span', { class: 'last-reply', lang: '' },
+      rich('{name}: {message}', { name: h('bdi', {}, last.by), message: h('bdi', {}, last.text) })));
 }
 
 /** The button in a conversation's header that leads to its unread threads, however far up they began. */
@@ -67,8 +80,9 @@ export class UnreadThreadsView {
    */
   constructor(client, open) {
     this.#client = client;
-    this.el = h('button', { type: 'button', class: 'icon-button unread-threads', hidden: true, title: NEXT_UNREAD },
-      icon('thread'), h('span', { class: 'sr' }, `${NEXT_UNREAD}. New replies: `), this.#badge);
+    const title = t('Next unread thread');
+    this.el = h('button', { type: 'button', class: 'icon-button unread-threads', hidden: true, title },
+      icon('thread'), spoken(rich('Next unread thread. New replies: {number}', { number: this.#badge })));
     this.el.addEventListener('click', () => open(this.#next));
   }
 

@@ -1,6 +1,7 @@
 // Short messages above the page.
 
 import { h, iconButton } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 const SHOWN_FOR = 6000; // ms
 const MOST = 3;
@@ -35,7 +36,7 @@ export function keepUncovered(bar) {
  * @returns {HTMLElement}
  */
 export function lastingNotice(...content) {
-  const el = h('div', { class: 'toast', dir: 'auto' }, content, iconButton('close', 'Dismiss', () => el.remove()));
+  const el = h('div', { class: 'toast', dir: 'auto' }, content, iconButton('close', t('Dismiss'), () => el.remove()));
   toasts.append(el);
   return el;
 }
