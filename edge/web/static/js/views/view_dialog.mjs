@@ -1,7 +1,7 @@
 // What all dialogs and their forms have in common, and the menu of a message.
 
 import { h, icon, iconButton } from '../shared/dom.mjs';
-import { t } from '../shared/i18n.mjs';
+import { direction, t } from '../shared/i18n.mjs';
 
 // dialog shows a box above the page until it is closed, and gives the focus back then, unless what was chosen in it has
 // put the focus elsewhere.
@@ -70,15 +70,19 @@ export function place(el, beside) {
   const at = beside.getBoundingClientRect();
   const { width, height } = el.getBoundingClientRect();
   const top = at.bottom + 4 + height < innerHeight ? at.bottom + 4 : Math.max(8, at.top - height - 4);
+  const left = direction === 'rtl' ? at.right - width : at.left;
   el.style.setProperty('--top', `${top}px`);
-  el.style.setProperty('--left', `${Math.max(8, Math.min(at.left, innerWidth - width - 8))}px`);
+  el.style.setProperty('--left', `${Math.max(8, Math.min(left, innerWidth - width - 8))}px`);
 }
 
 // arrows move the focus among the parts of some elements that fit a selector.
 export function arrows(event, selector, ...within) {
   const parts = [...new Set(within.flatMap((el) => [...el.querySelectorAll(selector)]))];
   const at = parts.indexOf(document.activeElement);
-  const to = { ArrowDown: at + 1, ArrowRight: at + 1, ArrowUp: at - 1, ArrowLeft: at - 1, Home: 0, End: parts.length - 1 }[event.key];
+  const right = direction === 'rtl' ? -1 : 1;
+  const to = {
+    ArrowDown: at + 1, ArrowRight: at + right, ArrowUp: at - 1, ArrowLeft: at - right, Home: 0, End: parts.length - 1,
+  }[event.key];
   if (to === undefined || !parts[to] || event.target.matches('input, textarea')) return;
   event.preventDefault();
   parts[to].focus();
