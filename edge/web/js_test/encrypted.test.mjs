@@ -531,7 +531,7 @@ test('a user is told to wait for admission only if someone can admit them', () =
 });
 
 test('an earlier or unverified key is noted once per run of a sender’s messages, and other warnings always', () => {
-  const [former, unverified] = ['former_key', 'unverified_key'].map((code) => ({ code, label: code, coversRun: true }));
+  const [former, unverified] = ['former_key', 'unverified_key'].map((code) => ({ code, label: '', coversRun: true }));
   const removed = { code: 'revoked_device', label: 'Removed device' };
   const sent = [['bob', former], ['carol'], ['bob', former], ['carol', former], ['bob'], ['bob', former],
     ['bob', unverified], ['bob', unverified], ['bob', unverified], ['bob', removed], ['bob', removed]];

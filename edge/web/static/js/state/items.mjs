@@ -239,7 +239,7 @@ export function arrange(items, me, newAfter, newFrom = null) {
     if (item.type === 'message' && !item.deleted) {
       const first = runs.get(event.from);
       item.repeats = 0;
-      item.repeatsWarning = Boolean(item.warning?.coversRun) && first?.warning?.label === item.warning.label;
+      item.repeatsWarning = Boolean(item.warning?.coversRun) && first?.warning?.code === item.warning.code;
       if (item.repeatsWarning) first.repeats++;
       else runs.set(event.from, item);
     }
