@@ -285,8 +285,9 @@ function bodyOf({ title, from, text, thread, count, call }) {
   if (!text && count > 1) return plural(count, '{count} new message', '{count} new messages');
   if (!text) return call ? t('Missed call') : t('New message');
 
-  const by = from === title ? '' : `${isolate(from)}: `;
-  const message = thread ? t('{name} replied in a thread: {text}', { name: from, text }) : by + text;
+  let message = text;
+  if (thread) message = t('{name} replied in a thread: {message}', { name: from, message });
+  else if (from !== title) message = t('{name}: {message}', { name: from, message });
   if (!(count > 1)) return message;
   return plural(count, '{message} ({count} new message)', '{message} ({count} new messages)', { message });
 }
