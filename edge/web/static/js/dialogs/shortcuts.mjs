@@ -1,6 +1,7 @@
 // The list of keyboard shortcuts.
 
 import { h } from '../shared/dom.mjs';
+import { direction } from '../shared/i18n.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { CTRL } from '../views/view_keys.mjs';
 
@@ -19,11 +20,11 @@ const KEYS = {
   ],
   Messages: [
     ['↑ ↓', 'Previous or next message'], ['Enter', 'Open message actions'], ['R', 'Reply'], ['E', 'Edit message'],
-    ['T', 'Open thread'], ['→', 'Move to links and reactions'],
+    ['T', 'Open thread'], [direction === 'rtl' ? '←' : '→', 'Move to links and reactions'],
   ],
 };
 
 export function shortcuts() {
   dialog('Keyboard shortcuts', ...Object.entries(KEYS).map(([where, keys]) => h('section', { 'aria-label': where }, h('h3', {}, where),
-    h('dl', { class: 'facts' }, keys.map(([key, what]) => h('div', {}, h('dt', {}, key), h('dd', {}, what)))))));
+    h('dl', { class: 'facts' }, keys.map(([key, what]) => h('div', {}, h('dt', {}, h('kbd', {}, key)), h('dd', {}, what)))))));
 }

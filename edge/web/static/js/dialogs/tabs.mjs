@@ -1,9 +1,10 @@
 // A list of tabs, and the one panel in which their contents take turns.
 
 import { h } from '../shared/dom.mjs';
+import { BACK_KEY, FORWARD_KEY } from '../views/view_keys.mjs';
 
 /** @type {Record<string, number>} */
-const STEPS = { ArrowLeft: -1, ArrowUp: -1, ArrowRight: 1, ArrowDown: 1 };
+const STEPS = { [BACK_KEY]: -1, ArrowUp: -1, [FORWARD_KEY]: 1, ArrowDown: 1 };
 
 export class Tabs {
   /** @type {Map<string, HTMLElement>} */

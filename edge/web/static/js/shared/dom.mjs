@@ -84,10 +84,15 @@ const ICONS = {
   down: 'M10 4.5v11M5.5 11l4.5 4.5 4.5-4.5',
 };
 
+/** The icons that point along the text, and are flipped where it runs right to left. */
+const DIRECTIONAL = new Set(['back', 'forward', 'list', 'reply', 'send']);
+
 // icon draws one of ICONS, or the path d.
 export function icon(name, d = ICONS[name]) {
   const path = fill(document.createElementNS(SVG, 'path'), { d }, []);
-  return fill(document.createElementNS(SVG, 'svg'), { viewBox: '0 0 20 20', 'aria-hidden': 'true', class: 'icon' }, [path]);
+  const classes = DIRECTIONAL.has(name) ? 'icon directional' : 'icon';
+  const props = { viewBox: '0 0 20 20', 'aria-hidden': 'true', class: classes };
+  return fill(document.createElementNS(SVG, 'svg'), props, [path]);
 }
 
 // iconButton is a button that shows an icon and is called by a label.

@@ -3,7 +3,7 @@
 // Only a message that was reached this way takes commands. All other typing is for the composer.
 
 import { usesInputMethod } from '../shared/composition.mjs';
-import { isControl, shortcutKey } from './view_keys.mjs';
+import { BACK_KEY, FORWARD_KEY, isControl, shortcutKey } from './view_keys.mjs';
 
 const CONTROLS = 'a, button, audio, video';
 
@@ -73,8 +73,8 @@ export class Keys {
   #within(key, row, target) {
     const parts = [row, ...row.querySelectorAll('a, button:not(.pointer-actions *)')];
     const at = parts.indexOf(target);
-    if (key === 'ArrowRight') return () => parts[Math.min(at + 1, parts.length - 1)].focus();
-    if (key === 'ArrowLeft') return () => parts[Math.max(0, at - 1)].focus();
+    if (key === FORWARD_KEY) return () => parts[Math.min(at + 1, parts.length - 1)].focus();
+    if (key === BACK_KEY) return () => parts[Math.max(0, at - 1)].focus();
     if (at > 0) return key === 'Escape' || key === 'ArrowUp' || key === 'ArrowDown' ? () => row.focus() : null;
     return this.#among(key, row);
   }

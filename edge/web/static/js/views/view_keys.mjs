@@ -1,5 +1,10 @@
 // The keys of shortcuts.
 
+import { direction } from '../shared/i18n.mjs';
+
+/** The arrow keys that go back and forth along a line of the interface. */
+export const [BACK_KEY, FORWARD_KEY] = direction === 'rtl' ? ['ArrowRight', 'ArrowLeft'] : ['ArrowLeft', 'ArrowRight'];
+
 const isMac = /Mac|iP/.test(navigator.platform);
 export const CTRL = isMac ? '⌘' : 'Ctrl+';
 
