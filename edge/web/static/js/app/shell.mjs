@@ -2,6 +2,7 @@
 
 import { h, setText } from '../shared/dom.mjs';
 import { explainDisconnect } from '../shared/errors.mjs';
+import { t } from '../shared/i18n.mjs';
 import { put } from '../shared/put.mjs';
 import { uuid } from '../shared/random.mjs';
 import { Archive } from '../state/archive.mjs';
@@ -51,7 +52,7 @@ export class Shell {
   #isSaveDue = false;
   #why = h('span', {});
   #offline = h('div', { class: 'offline', role: 'status', hidden: true }, this.#why,
-    h('button', { class: 'link', type: 'button', onclick: () => this.client.connection.retryNow() }, 'Retry now'));
+    h('button', { class: 'link', type: 'button', onclick: () => this.client.connection.retryNow() }, t('Retry now')));
 
   /**
    * @param {HTMLElement} root
@@ -85,6 +86,7 @@ export class Shell {
     this.el = h('main', { class: 'shell', 'data-pane': 'list' },
       h('h1', { class: 'sr' }, 'Parley'), this.#offline, this.list.el, this.conversation.el);
     this.#listen();
+    labelSymbols();
     root.replaceChildren(this.el);
     this.client.start();
     this.archive.load().then((records) => { // whatever comes first: the archive or the server
@@ -353,5 +355,13 @@ export class Shell {
     if (!act || document.querySelector('dialog:modal')) return;
     event.preventDefault();
     act();
+  }
+}
+
+/** Gives the style sheets the texts that screen readers say for their symbols. */
+function labelSymbols() {
+  const labels = { '--encrypted-label': t('Encrypted:'), '--warning-label': t('Warning:') };
+  for (const [name, text] of Object.entries(labels)) {
+    document.documentElement.style.setProperty(name, `"${CSS.escape(text)} "`);
   }
 }
