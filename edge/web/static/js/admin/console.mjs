@@ -2,6 +2,7 @@
 
 import { consoleAddress, consoleIn } from '../shared/address.mjs';
 import { h, icon, loadStyles } from '../shared/dom.mjs';
+import { shownZone } from '../shared/format.mjs';
 import { hasRegions } from '../state/settings.mjs';
 import { isControl, shortcutKey } from '../views/view_keys.mjs';
 import { Admin } from './api.mjs';
@@ -41,6 +42,7 @@ export class Console {
   #chat;
   /** What the section was drawn for. On a first visit, the page learns of other regions only once it is connected. */
   #hadRegions = hasRegions();
+  #zone = shownZone;
   #links = SECTIONS.map(({ id }) => h('a', { href: consoleAddress(id) }));
   #content = h('main', {});
 
@@ -66,7 +68,10 @@ export class Console {
   update() {
     const place = consoleIn(location.hash);
     const address = place ? location.hash : '';
-    if (address === this.#address && (!place || hasRegions() === this.#hadRegions)) return;
+    const hasOldTimes = this.#zone !== shownZone && !document.querySelector('dialog[open]'); // drawing would close it
+    const isOutdated = hasOldTimes || hasRegions() !== this.#hadRegions;
+    if (address === this.#address && (!place || !isOutdated)) return;
+    this.#zone = shownZone;
     [this.#address, this.#hadRegions] = [address, hasRegions()];
     for (const box of document.querySelectorAll('dialog')) box.close();
     this.#chat.hidden = Boolean(place);

@@ -2,6 +2,7 @@
 
 import { h, setText } from '../shared/dom.mjs';
 import { explainDisconnect } from '../shared/errors.mjs';
+import { dayAt, followZone, ownZone, shownZone } from '../shared/format.mjs';
 import { t } from '../shared/i18n.mjs';
 import { put } from '../shared/put.mjs';
 import { uuid } from '../shared/random.mjs';
@@ -37,6 +38,7 @@ import { checkForUpgrade } from './upgrade.mjs';
  */
 
 const LINKS_EVERY = 5000; // ms
+const CALENDAR_EVERY = 5000; // ms between checks of the time zone and the date
 const SAVE_AFTER = 2000; // ms after a change
 const PRELOAD_AFTER = 5000; // ms after a welcome
 const HIDDEN_FRAME = 250; // ms; a hidden tab has no frames
@@ -50,6 +52,7 @@ export class Shell {
   #stopped = new AbortController();
   #isDue = false;
   #isSaveDue = false;
+  #today = dayAt(Date.now()); // when the page was last drawn
   #why = h('span', {});
   #offline = h('div', { class: 'offline', role: 'status', hidden: true }, this.#why,
     h('button', { class: 'link', type: 'button', onclick: () => this.client.connection.retryNow() }, t('Retry now')));
@@ -252,6 +255,8 @@ export class Shell {
   #draw = () => {
     this.#isDue = false;
     if (this.#stopped.signal.aborted) return;
+    followZone();
+    this.#today = dayAt(Date.now());
     const { client, client: { connection } } = this;
     if (!this.#isSaveDue) setTimeout(this.#save, SAVE_AFTER);
     this.#isSaveDue = true;
@@ -336,6 +341,10 @@ export class Shell {
       if (settings.get('view') === 'network' && isShown()) connection.check(); // for the round trip that it shows
     }, LINKS_EVERY);
     signal.addEventListener('abort', () => clearInterval(links));
+    const calendar = setInterval(() => {
+      if (ownZone() !== shownZone || dayAt(Date.now()) !== this.#today) this.#changed();
+    }, CALENDAR_EVERY);
+    signal.addEventListener('abort', () => clearInterval(calendar));
   }
 
   /** @param {KeyboardEvent} event */

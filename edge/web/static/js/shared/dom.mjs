@@ -1,7 +1,7 @@
 // Making and reconciling elements. Text becomes text nodes and nothing else, so what users
 // write can never become markup.
 
-import { hue, initials } from './format.mjs';
+import { hue, initials, shownZone } from './format.mjs';
 import { retryOnReconnect } from './retry.mjs';
 import { saveSelection } from './selection.mjs';
 
@@ -151,7 +151,7 @@ export function setText(el, text) {
 }
 
 // Rows keeps the children of one element equal to a list of items. An item's node is made
-// again only when what it shows differs.
+// again only when what it shows differs, or the time zone does.
 export class Rows {
   // face(item, index) is {key, ...all that it shows}; make(face) is its node.
   constructor(parent, { face, make }) {
@@ -168,7 +168,7 @@ export class Rows {
     let at = this.parent.firstChild;
     for (const face of faces) {
       let held = this.nodes.get(face.key);
-      const sign = face === held?.face && isScrolling ? held.sign : JSON.stringify(face);
+      const sign = face === held?.face && isScrolling ? held.sign : shownZone + JSON.stringify(face);
       if (held?.sign !== sign && !held?.node.contains(document.fullscreenElement)) { // a redraw ends full screen
         const node = this.make(face);
         if (held) {

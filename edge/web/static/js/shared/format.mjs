@@ -2,12 +2,41 @@
 
 import { hourCycle, locale, number, plural, t } from './i18n.mjs';
 
-const clock = new Intl.DateTimeFormat(locale, { hour: 'numeric', minute: '2-digit', hourCycle });
-const exact = new Intl.DateTimeFormat(locale, { dateStyle: 'medium', timeStyle: 'medium', hourCycle });
-const dayMonth = new Intl.DateTimeFormat(locale, { day: 'numeric', month: 'short' });
-const date = new Intl.DateTimeFormat(locale, { dateStyle: 'medium' });
-const longDay = new Intl.DateTimeFormat(locale, { weekday: 'long', day: 'numeric', month: 'long' });
-const longDate = new Intl.DateTimeFormat(locale, { dateStyle: 'full' });
+/** Returns the IANA name of this device's time zone. */
+export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
+
+/** The time zone in which times are shown. */
+export let shownZone = ownZone();
+
+/** Shows times in the device's present time zone from now on. Browsers have no event for a change. */
+export function followZone() {
+  shownZone = ownZone();
+}
+
+/**
+ * Returns a formatter that follows shownZone. One of Intl keeps the zone in which it was created.
+ * @param {Intl.DateTimeFormatOptions} options
+ * @returns {{format: (ts: number) => string}}
+ */
+function formatter(options) {
+  /** @type {{zone: string, intl: Intl.DateTimeFormat} | undefined} */
+  let cached;
+  return {
+    format(ts) {
+      if (!cached || cached.zone !== shownZone) {
+        cached = { zone: shownZone, intl: new Intl.DateTimeFormat(locale, options) };
+      }
+      return cached.intl.format(ts);
+    },
+  };
+}
+
+const clock = formatter({ hour: 'numeric', minute: '2-digit', hourCycle });
+const exact = formatter({ dateStyle: 'medium', timeStyle: 'medium', hourCycle });
+const dayMonth = formatter({ day: 'numeric', month: 'short' });
+const date = formatter({ dateStyle: 'medium' });
+const longDay = formatter({ weekday: 'long', day: 'numeric', month: 'long' });
+const longDate = formatter({ dateStyle: 'full' });
 const tenths = new Intl.NumberFormat(locale, { minimumFractionDigits: 1, maximumFractionDigits: 1 });
 
 const REGION_SEED = 343; // it keeps the usual regions apart
@@ -16,9 +45,6 @@ const graphemes = new Intl.Segmenter();
 
 export const time = (ts) => clock.format(ts);
 export const exactTime = (ts) => exact.format(ts);
-
-/** Returns the IANA name of this device's time zone. */
-export const ownZone = () => new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 /** @type {Map<string, Intl.DateTimeFormat | null>} by time zone; null if the browser doesn't know it */
 const offsets = new Map();
