@@ -1,6 +1,7 @@
 // Tells an administrator of open reports, with a dot on the console's button.
 
 import { h } from '../shared/dom.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { call } from '../state/accounts.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
@@ -20,7 +21,9 @@ export function watchReports(client, token, button, count) {
   const show = () => {
     dot.hidden = count === 0;
     button.classList.toggle('has-reports', count > 0);
-    button.title = `Admin console${count > 0 ? `: ${count} ${count === 1 ? 'report' : 'reports'} to review` : ''}`;
+    button.title = count > 0
+      ? plural(count, 'Admin console: {count} report to review', 'Admin console: {count} reports to review')
+      : t('Admin console');
   };
   const check = async () => {
     if (!button.isConnected) stop.abort(); // the user has signed out
@@ -28,7 +31,7 @@ export function watchReports(client, token, button, count) {
     const account = await call('GET', '/v1/account', { token }).catch(() => null);
     if (!account) return;
     const open = account.open_reports ?? 0;
-    if (open > count) client.on.notice('A message was reported. Review it in the admin console.');
+    if (open > count) client.on.notice(t('A message was reported. Review it in the admin console.'));
     count = open;
     show();
   };

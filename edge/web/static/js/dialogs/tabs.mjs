@@ -1,6 +1,7 @@
 // A list of tabs, and the one panel in which their contents take turns.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { BACK_KEY, FORWARD_KEY } from '../views/view_keys.mjs';
 
 /** @type {Record<string, number>} */
@@ -21,7 +22,8 @@ export class Tabs {
       type: 'button', role: 'tab', id: `${name}-${id}`, 'aria-controls': panelId, onclick: () => onSelect(id),
     }, label)]));
     /** @type {HTMLElement} */
-    this.list = h('div', { class: 'tabs', role: 'tablist', 'aria-label': 'Sections', onkeydown: this.#key.bind(this) },
+    this.list = h('div',
+      { class: 'tabs', role: 'tablist', 'aria-label': t('Sections'), onkeydown: this.#key.bind(this) },
       [...this.#buttons.values()]);
     /** @type {HTMLElement} */
     this.panel = h('div', { class: 'tab-panel', role: 'tabpanel', id: panelId, tabindex: 0 });

@@ -1,5 +1,6 @@
 // The sections of the sidebar: what each one lists, in which order, and which ones the user has collapsed.
 
+import { locale } from '../shared/i18n.mjs';
 import { badgeOf } from './badges.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -12,6 +13,7 @@ import { badgeOf } from './badges.mjs';
  * @property {boolean} [isCollapsed] undefined if it can't be collapsed
  */
 
+/** Browsers store these names. view_sections.mjs has the headings. */
 export const SECTIONS = ['Favorites', 'Rooms', 'Direct messages', 'Archived'];
 const [FAVORITES, ROOMS, DIRECT, ARCHIVED] = SECTIONS;
 
@@ -25,7 +27,7 @@ let collator; // slow to create, and the sign-in page needs none
  * @returns {Section[]}
  */
 export function sectionsOf(client) {
-  const { compare } = collator ??= new Intl.Collator(undefined, { numeric: true });
+  const { compare } = collator ??= new Intl.Collator(locale, { numeric: true });
   const listed = client.list().map((c) => ({ c, section: sectionOf(client, c), title: client.title(c) }));
   const collapsed = collapsedIn(client);
   return SECTIONS.flatMap((name) => {

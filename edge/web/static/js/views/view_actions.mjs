@@ -4,6 +4,7 @@
 import { format as addressOf } from '../shared/address.mjs';
 import { copy } from '../shared/clipboard.mjs';
 import { h, icon, iconButton } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { itemsOf, unsentEvent } from '../state/items.mjs';
 import { hasUncounted, ownReactions } from '../state/reactions.mjs';
 import { dialog, form, menu } from './view_dialog.mjs';
@@ -20,11 +21,15 @@ export class Actions {
     const of = (f) => () => f(this.pointerActions.closest('[data-id]').dataset.id);
     const [first] = REACTIONS;
     this.pointerActions = h('span', { class: 'pointer-actions', 'aria-hidden': 'true', onmousedown: (event) => event.preventDefault() },
-      h('button', { type: 'button', class: 'icon-button', title: `React with ${first}`, tabindex: -1, onclick: of((id) => this.react(id, first)) }, first),
-      iconButton('smile', 'Add reaction', of((id) => this.with(id, (item) => this.#choose(item))), { tabindex: -1 }),
-      iconButton('reply', 'Reply', of((id) => this.reply(id)), { tabindex: -1, class: 'posts' }),
+      h('button', {
+        type: 'button', class: 'icon-button', title: t('React with {emoji}', { emoji: first }), tabindex: -1,
+        onclick: of((id) => this.react(id, first)),
+      }, first),
+      iconButton('smile', t('Add reaction'), of((id) => this.with(id, (item) => this.#choose(item))), { tabindex: -1 }),
+      iconButton('reply', t('Reply'), of((id) => this.reply(id)), { tabindex: -1, class: 'posts' }),
       view.openThread
-        && iconButton('thread', 'Reply in thread', of((id) => view.openThread(id)), { tabindex: -1, class: 'posts' }));
+        && iconButton('thread', t('Reply in thread'), of((id) => view.openThread(id)),
+          { tabindex: -1, class: 'posts' }));
     view.list.addEventListener('pointerover', (event) => this.#hover(event));
     view.list.addEventListener('click', (event) => this.#clickPerson(event), true); // before a tap opens the menu
   }
@@ -100,7 +105,7 @@ export class Actions {
     if (item && !item.forwarded) view.composer.takeBack(item);
     client.discard(key);
     if (!stored || stored.tried) {
-      client.on.notice('This message may have been sent already. If it appears, you can delete it.');
+      client.on.notice(t('This message may have been sent already. If it appears, you can delete it.'));
     }
   }
 
@@ -115,29 +120,33 @@ export class Actions {
     const hasSettings = can && Boolean(client.notify.settings);
     const ask = (name, ...args) => () => client.on.dialog(name, c, ...args);
     const groups = [[
-      canPost && ['reply', 'Reply', () => view.composer.reply(item)],
+      canPost && ['reply', t('Reply'), () => view.composer.reply(item)],
       view.openThread && (canPost || item.replies > 0 || (can && item.root))
-        && ['thread', item.replies > 0 || item.root ? 'View thread' : 'Reply in thread', () => view.openThread(id)],
-      can && (item.text || item.files) && client.pins.isSupported && ['forward', 'Forward…', ask('forward', item)], // a server without pins does not forward either
+        && ['thread', item.replies > 0 || item.root ? t('View thread') : t('Reply in thread'), () => view.openThread(id)],
+      can && (item.text || item.files) && client.pins.isSupported
+        && ['forward', t('Forward…'), ask('forward', item)], // a server without pins does not forward either
     ], [
-      hasSettings && !isInThread && ['unread', 'Mark unread', () => client.notify.markUnread(c, true, id)],
+      hasSettings && !isInThread && ['unread', t('Mark unread'), () => client.notify.markUnread(c, true, id)],
       hasSettings && this.#save(item),
       can && client.pins.may(c) && this.#pin(item),
       view.openThread && c.member && (item.replies > 0 || !mine) && this.#follow(item),
     ], [
-      item.text && ['copy', 'Copy text', () => this.#copy(item.text)],
-      ['link', 'Copy link', () => this.#copy(`${location.origin}/${addressOf(c.id, id, isInThread && item.root)}`)],
-      can && hasUncounted(item.event) && ['smile', 'Show all reactions', () => this.moreReactions(id)],
-      !mine && ['person', 'View profile', () => client.on.profile(from)],
-      !c.isOneToOne && !mine && ['send', `Message ${client.profiles.name(from)}`, () => view.write(from)],
+      item.text && ['copy', t('Copy text'), () => this.#copy(item.text)],
+      ['link', t('Copy link'), () => this.#copy(`${location.origin}/${addressOf(c.id, id, isInThread && item.root)}`)],
+      can && hasUncounted(item.event) && ['smile', t('Show all reactions'), () => this.moreReactions(id)],
+      !mine && ['person', t('View profile'), () => client.on.profile(from)],
+      !c.isOneToOne && !mine
+        && ['send', t('Message {name}', { name: client.profiles.name(from) }), () => view.write(from)],
     ], [
-      canPost && mine && item.text && !item.forwarded && ['pencil', 'Edit message', () => view.composer.edit(item)],
-      can && !mine && ['flag', 'Report message…', ask('report', item)],
-      c.isOwned && !mine && ['ban', 'Ban from room…', ask('confirmBan', from), 'danger'],
-      can && (mine || c.isOwned) && ['trash', 'Delete message…', () => this.#delete(item), 'danger'],
+      canPost && mine && item.text && !item.forwarded
+        && ['pencil', t('Edit message'), () => view.composer.edit(item)],
+      can && !mine && ['flag', t('Report message…'), ask('report', item)],
+      c.isOwned && !mine && ['ban', t('Ban from room…'), ask('confirmBan', from), 'danger'],
+      can && (mine || c.isOwned) && ['trash', t('Delete message…'), () => this.#delete(item), 'danger'],
     ]];
-    const reactions = REACTIONS.map((text) => [text, `React with ${text}`, () => this.react(id, text)]);
-    const quick = can && c.isActive ? [...reactions, [icon('plus'), 'Add reaction', () => this.#choose(item)]] : [];
+    const reactions = REACTIONS.map((text) => (
+      [text, t('React with {emoji}', { emoji: text }), () => this.react(id, text)]));
+    const quick = can && c.isActive ? [...reactions, [icon('plus'), t('Add reaction'), () => this.#choose(item)]] : [];
     menu(beside, { quick, groups, details: details(item), after: () => view.update() });
   }
 
@@ -146,14 +155,14 @@ export class Actions {
     const { client, view: { conversation: { id: conv } } } = this;
     const saved = !client.notify.isSaved(conv, ref);
     const run = () => client.notify.change({ conv, ref, saved }).catch((error) => client.on.notice(error.message));
-    return ['bookmark', saved ? 'Save for later' : 'Remove from saved', run];
+    return ['bookmark', saved ? t('Save for later') : t('Remove from saved'), run];
   }
 
   /** Returns the entry that follows the thread of a message, or stops following it. */
   #follow({ id, root = id }) {
     const { client: { threads }, view: { conversation: c } } = this;
     const isFollowing = Boolean(c.threads.get(root)?.following);
-    const label = isFollowing ? 'Unfollow thread' : 'Follow thread';
+    const label = isFollowing ? t('Unfollow thread') : t('Follow thread');
     return threads.isSupported && [isFollowing ? 'bellOff' : 'bell', label, () => threads.follow(c, root, !isFollowing)];
   }
 
@@ -161,7 +170,8 @@ export class Actions {
   #pin({ id }) {
     const { client, view: { conversation } } = this;
     const isPinned = client.pins.has(conversation, id);
-    return ['pin', isPinned ? 'Unpin message' : 'Pin message', () => client.pins.change(conversation, id, !isPinned).catch((error) => client.on.notice(error.message))];
+    return ['pin', isPinned ? t('Unpin message') : t('Pin message'),
+      () => client.pins.change(conversation, id, !isPinned).catch((error) => client.on.notice(error.message))];
   }
 
   // react adds the user's reaction, or takes it back. One that is not sent yet has no event
@@ -189,7 +199,8 @@ export class Actions {
   }
 
   #delete(item) {
-    const box = dialog('Delete this message?', h('p', { class: 'quoted', dir: 'auto' }, item.text), form('Delete', async () => {
+    const quoted = h('p', { class: 'quoted', dir: 'auto', lang: '' }, item.text);
+    const box = dialog(t('Delete this message?'), quoted, form(t('Delete'), async () => {
       box.close();
       this.#act(item, { kind: 'delete', ref: item.id });
     }));

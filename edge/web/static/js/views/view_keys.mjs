@@ -1,12 +1,12 @@
 // The keys of shortcuts.
 
-import { direction } from '../shared/i18n.mjs';
+import { direction, tAs } from '../shared/i18n.mjs';
 
 /** The arrow keys that go back and forth along a line of the interface. */
 export const [BACK_KEY, FORWARD_KEY] = direction === 'rtl' ? ['ArrowRight', 'ArrowLeft'] : ['ArrowLeft', 'ArrowRight'];
 
 const isMac = /Mac|iP/.test(navigator.platform);
-export const CTRL = isMac ? '⌘' : 'Ctrl+';
+export const CTRL = isMac ? '⌘' : `${tAs('key', 'Ctrl')}+`;
 
 // isControl reports whether a key is pressed with ⌘ or Ctrl. On a Mac, Ctrl moves the caret.
 export const isControl = (event) => (isMac ? event.metaKey : event.ctrlKey);

@@ -3,12 +3,14 @@
 import { fold } from '../shared/fold.mjs';
 import { allow, isOpen } from './alerts.mjs';
 import { avatar, h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { count, duration, regionClass } from '../shared/format.mjs';
+import { duration, regionClass } from '../shared/format.mjs';
+import { plural, rich, t } from '../shared/i18n.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import * as settings from '../state/settings.mjs';
 import { sectionsOf } from '../state/sections.mjs';
 import { brand } from './view_brand.mjs';
 import { arrows, menu } from './view_dialog.mjs';
+import { CTRL } from './view_keys.mjs';
 import { MatchesView } from './view_matches.mjs';
 import { chooseLevel } from './view_notify.mjs';
 import { OverflowView } from './view_overflow.mjs';
@@ -33,7 +35,8 @@ export class ListView {
     };
     this.found = new SearchView(client, { onOpen: onGo, onOperator: (text) => this.#narrow(text), onAll: () => this.find(), onClose });
     this.found.el.addEventListener('keydown', (event) => this.found.isCovering && this.#move(event));
-    this.saved = h('button', { class: 'side-link', type: 'button', onclick: onSaved }, icon('bookmark'), 'Saved messages');
+    this.saved = h('button', { class: 'side-link', type: 'button', onclick: onSaved },
+      icon('bookmark'), t('Saved messages'));
     const chosen = (f) => (id) => {
       this.#clear();
       f(id);
@@ -42,38 +45,44 @@ export class ListView {
     this.revealed = null; // id of the open conversation, once its row has been in view
     this.isEnterPending = false; // Enter was pressed, and waits for the first result
     this.search = h('input', {
-      type: 'search', 'aria-label': 'Search people, rooms, and messages', placeholder: matchMedia('(hover: hover)').matches ? `Search (${/Mac/.test(navigator.platform) ? '⌘' : 'Ctrl+'}K)` : 'Search', autocomplete: 'off', spellcheck: 'false', dir: 'auto',
+      type: 'search', 'aria-label': t('Search people, rooms, and messages'),
+      placeholder: matchMedia('(hover: hover)').matches ? t('Search ({keys})', { keys: `${CTRL}K` }) : t('Search'),
+      autocomplete: 'off', spellcheck: 'false', dir: 'auto',
       oninput: () => this.#searched(), onkeydown: (event) => this.#key(event),
       onblur: () => { this.isEnterPending = false; },
     });
     this.empty = h('p', { class: 'hint', role: 'status' });
     this.outage = h('p', { class: 'outage', role: 'status' });
-    this.more = h('button', { class: 'link', type: 'button', onclick: () => this.#showMore() }, 'Show more');
+    this.more = h('button', { class: 'link', type: 'button', onclick: () => this.#showMore() }, t('Show more'));
     this.face = h('span', {});
     this.faces = new Rows(this.face, { face: (own) => own, make: ({ key, name, picture }) => avatar(key, 'person', '', { name: name || key, picture }) });
-    this.name = h('strong', {});
+    this.name = h('strong', { dir: 'auto', lang: '' });
     this.state = h('span', { class: 'meta' });
     this.where = h('span', { class: 'meta net' });
-    this.regions = h('ul', { class: 'regions net', 'aria-label': 'Regions' });
+    this.regions = h('ul', { class: 'regions net', 'aria-label': t('Regions') });
     this.links = new Rows(this.regions, {
       face: ({ name, unreachable = false, via = '' }) => ({ key: name, unreachable, via }),
-      make: ({ key, unreachable, via }) => h('li', { class: `${regionClass(key)}${unreachable ? ' cut' : ''}` }, key,
-        unreachable ? h('span', {}, ' is unreachable') : via !== '' && h('strong', { class: 'detour' }, ` via ${via}`)),
+      make: ({ key, unreachable, via }) => h('li', { class: `${regionClass(key)}${unreachable ? ' cut' : ''}` },
+        describeLink(key, unreachable, via)),
     });
     const decide = (f) => () => f().catch((error) => client.on.notice(error.message)).finally(() => this.update());
-    this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': 'Notifications' }, h('span', {}, 'Turn on notifications?'),
-      h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, 'Turn on'), h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) }, 'No thanks'));
+    this.offer = h('div', { class: 'offer', role: 'group', 'aria-label': t('Notifications') },
+      h('span', {}, t('Turn on notifications?')),
+      h('button', { class: 'link', type: 'button', onclick: decide(() => allow(client)) }, t('Turn on')),
+      h('button', { class: 'link', type: 'button', onclick: decide(async () => settings.set('notify', 'off')) },
+        t('No thanks')));
     this.scroller = h('div', { class: 'convs', onkeydown: (event) => this.#move(event) },
       this.list, this.empty, this.more, this.matches.el);
     this.overflow = new OverflowView(this.scroller);
-    this.admin = iconButton('shield', 'Admin console', onAdmin, { hidden: true }); // shown to administrators
-    this.me = h('button', { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: 'Profile and settings', onclick: onMe },
+    this.admin = iconButton('shield', t('Admin console'), onAdmin, { hidden: true }); // shown to administrators
+    this.me = h('button',
+      { class: 'me', type: 'button', 'aria-haspopup': 'dialog', title: t('Profile and settings'), onclick: onMe },
       this.face, h('span', { class: 'me-main' }, this.name, h('span', { class: 'me-state' }, this.state, this.where)));
-    this.el = h('nav', { class: 'side', 'aria-label': 'Conversations' },
+    this.el = h('nav', { class: 'side', 'aria-label': t('Conversations') },
       h('header', {}, brand('p'), h('div', { class: 'side-buttons' },
         this.admin,
-        onInvite && iconButton('invite', 'Invite people', onInvite),
-        iconButton('hash', 'Browse rooms', onBrowse), iconButton('plus', 'New conversation', onNew))),
+        onInvite && iconButton('invite', t('Invite people'), onInvite),
+        iconButton('hash', t('Browse rooms'), onBrowse), iconButton('plus', t('New conversation'), onNew))),
       h('div', { class: 'search' }, this.search, this.found.within),
       links,
       h('div', { class: 'side-links' }, this.saved, this.found.again),
@@ -110,16 +119,16 @@ export class ListView {
     const row = () => this.list.querySelector(`[data-conv="${id}"]`) ?? this.list;
     const isFavourite = notify.isFavourite(c);
     const favour = () => notify.change({ conv: c.id, favourite: !isFavourite }).catch((error) => client.on.notice(error.message));
-    const level = notify.settings ? 'Notifications…' : notify.isMuted(c) ? 'Unmute' : 'Mute';
+    const level = notify.settings ? t('Notifications…') : notify.isMuted(c) ? t('Unmute') : t('Mute');
     menu(row(), {
       name: client.title(c),
       groups: [[
-        notify.settings && ['star', isFavourite ? 'Remove from favorites' : 'Add to favorites', favour],
-        client.isUnread(c) ? ['checkAll', 'Mark as read', () => client.markRead(c)]
-          : notify.settings && ['unread', 'Mark as unread', () => notify.markUnread(c, true)],
+        notify.settings && ['star', isFavourite ? t('Remove from favorites') : t('Add to favorites'), favour],
+        client.isUnread(c) ? ['checkAll', t('Mark as read'), () => client.markRead(c)]
+          : notify.settings && ['unread', t('Mark as unread'), () => notify.markUnread(c, true)],
       ], [
         ['bell', level, () => chooseLevel(client, c, row())],
-        c.member && ['info', 'View details', () => this.onDetails(c.id)],
+        c.member && ['info', t('View details'), () => this.onDetails(c.id)],
       ]],
     });
   }
@@ -238,18 +247,20 @@ export class ListView {
     this.offer.hidden = !isOpen();
     this.empty.hidden = all.length > 0 || (connection.hasOutage && !isSearch) || Boolean(this.within)
       || client.search.results.length > 0 || this.matches.isLoading || !this.matches.isEmpty;
-    const none = isSearch ? 'No conversations found' : 'No conversations yet';
-    setText(this.empty, connection.welcome && !client.directory.listing ? none : 'Loading…');
-    setText(this.outage, connection.hasOutage ? 'Some conversations are temporarily unavailable.' : '');
+    const none = isSearch ? t('No conversations found') : t('No conversations yet');
+    setText(this.empty, connection.welcome && !client.directory.listing ? none : t('Loading…'));
+    setText(this.outage, connection.hasOutage ? t('Some conversations are temporarily unavailable.') : '');
     this.more.hidden = !(isSearch ? hidden > 0 : client.directory.more);
     this.more.disabled = !isSearch && client.directory.listing;
-    setText(this.more, isSearch ? `Show ${count(hidden, 'more conversation')}` : 'Show more');
+    setText(this.more, isSearch
+      ? plural(hidden, 'Show {count} more conversation', 'Show {count} more conversations')
+      : t('Show more'));
     setText(this.name, client.profiles.name(client.me));
     this.faces.update(client.me ? [{ key: client.me, ...client.profiles.of(client.me) }] : []);
     const online = connection.state === 'online';
     const { region } = connection.welcome ?? {};
     const { rtt } = connection.clock;
-    setText(this.state, online ? 'Online' : 'Connecting…');
+    setText(this.state, online ? t('Online') : t('Connecting…'));
     this.state.className = `meta spot ${online ? 'on' : 'off'}`;
     setText(this.where, online ? `${region}${rtt === null ? '' : ` · ${duration(rtt)}`}` : '');
     this.links.update(online ? connection.places.others : []);
@@ -264,6 +275,18 @@ export class ListView {
     this.revealed = this.client.open;
     this.list.querySelector('[aria-current]')?.scrollIntoView({ block: 'nearest' });
   }
+}
+
+/**
+ * Says how another region is reached.
+ * @param {string} region
+ * @param {boolean} isUnreachable
+ * @param {string} via the region through which it is, if any
+ */
+function describeLink(region, isUnreachable, via) {
+  if (isUnreachable) return t('{region} is unreachable', { region });
+  if (!via) return region;
+  return rich('{region} via {detour}', { region, detour: h('strong', { class: 'detour' }, via) });
 }
 
 /**

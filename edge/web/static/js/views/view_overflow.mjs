@@ -1,6 +1,7 @@
 // The buttons at the top and bottom of the sidebar's list that lead to badges outside its view.
 
 import { h, icon } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 export class OverflowView {
   #scroller;
@@ -15,9 +16,9 @@ export class OverflowView {
       type: 'button',
       tabindex: -1,
       hidden: true,
-      'aria-label': `More unread ${side}`,
+      'aria-label': side === 'above' ? t('More unread above') : t('More unread below'),
       onclick: () => this.#nearestBadges()[i]?.scrollIntoView({ block: 'center' }),
-    }, icon('down'), 'More unread'));
+    }, icon('down'), t('More unread')));
     this.el = h('div', { class: 'convs-area' }, scroller, this.#buttons);
     scroller.addEventListener('scroll', () => this.update(), { passive: true });
     new ResizeObserver(() => this.update()).observe(scroller);

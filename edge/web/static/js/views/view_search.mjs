@@ -2,6 +2,7 @@
 
 import { avatar, h, icon, iconButton, isNarrow, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
+import { rich, t } from '../shared/i18n.mjs';
 import { isEncrypted } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { excerpt } from '../state/search.mjs';
@@ -9,8 +10,10 @@ import { rootOf } from '../state/summaries.mjs';
 import { remarks } from './view_text.mjs';
 
 const OPERATORS = [
-  ['from:', 'bob', 'from a person'], ['in:', 'launch', 'in a conversation'], ['after:', '2026-01-31', 'after a date'], ['before:', '2026-01-31', 'before a date'],
-  ['on:', '2026-01-31', 'on a date'], ['has:file', '', 'with a file'], ['has:link', '', 'with a link'], ['"', 'release notes"', 'exact phrase'],
+  ['from:', 'bob', t('from a person')], ['in:', 'launch', t('in a conversation')],
+  ['after:', '2026-01-31', t('after a date')], ['before:', '2026-01-31', t('before a date')],
+  ['on:', '2026-01-31', t('on a date')], ['has:file', '', t('with a file')], ['has:link', '', t('with a link')],
+  ['"', 'release notes"', t('exact phrase')],
 ];
 
 export class SearchView {
@@ -20,21 +23,25 @@ export class SearchView {
     this.client = client;
     this.isAside = false; // the user has opened something since, and can come back
     this.id = Math.random(); // names the query in the browser's history, which mustn't keep its words
-    this.within = h('p', { class: 'within' }, 'In ', h('bdi', {}), iconButton('close', 'Search all conversations', onAll));
-    this.order = h('select', { 'aria-label': 'Sort by', onchange: () => client.search.sort(this.order.value) },
-      h('option', { value: 'newest' }, 'Most recent'), h('option', { value: 'best' }, 'Most relevant'));
+    this.within = h('p', { class: 'within' }, rich('In {conversation}', { conversation: h('bdi', { lang: '' }) }),
+      iconButton('close', t('Search all conversations'), onAll));
+    this.order = h('select', { 'aria-label': t('Sort by'), onchange: () => client.search.sort(this.order.value) },
+      h('option', { value: 'newest' }, t('Most recent')), h('option', { value: 'best' }, t('Most relevant')));
     this.list = h('ul', {});
     this.state = h('p', { class: 'hint', role: 'status' });
     this.scope = h('p', { class: 'hint' });
-    this.more = h('button', { class: 'link', type: 'button', onclick: () => client.search.loadMore() }, 'Show more results');
+    this.more = h('button', { class: 'link', type: 'button', onclick: () => client.search.loadMore() },
+      t('Show more results'));
     const join = () => client.on.dialog('confirmJoin', client.search.joinable, () => client.search.retry());
-    this.join = h('button', { class: 'link', type: 'button', hidden: true, onclick: join }, 'Join room');
-    const operators = h('details', {}, h('summary', {}, 'Search filters'), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
+    this.join = h('button', { class: 'link', type: 'button', hidden: true, onclick: join }, t('Join room'));
+    const operators = h('details', {}, h('summary', {}, t('Search filters')), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
       h('button', { type: 'button', onclick: () => onOperator(name) }, h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
-    this.el = h('section', { class: 'found', 'aria-label': 'Search results', onkeydown: ({ key }) => key === 'Escape' && onClose() },
-      h('header', {}, h('h2', {}, 'Search results'), this.order, iconButton('close', 'Close search', onClose)),
+    this.el = h('section',
+      { class: 'found', 'aria-label': t('Search results'), onkeydown: ({ key }) => key === 'Escape' && onClose() },
+      h('header', {}, h('h2', {}, t('Search results')), this.order, iconButton('close', t('Close search'), onClose)),
       h('div', { class: 'found-body' }, operators, this.list, this.state, this.join, this.more, this.scope));
-    this.again = h('button', { class: 'side-link', type: 'button', hidden: true, onclick: () => this.reveal() }, icon('search'), 'Back to search results');
+    this.again = h('button', { class: 'side-link', type: 'button', hidden: true, onclick: () => this.reveal() },
+      icon('search'), t('Back to search results'));
     this.list.addEventListener('focusin', ({ target }) => { this.opened = target; });
     this.rows = new Rows(this.list, { face: (result) => this.#face(result), make: (face) => row(face, onOpen) });
   }
@@ -62,7 +69,8 @@ export class SearchView {
     this.within.querySelector('bdi').classList.toggle('encrypted', isEncrypted(conv));
     this.order.hidden = isEncrypted(conv);
     const isPartial = !conv && query && this.client.list().some((c) => c.isEncrypted);
-    setText(this.scope, isPartial ? 'To search an encrypted conversation, open it and select its search button.' : '');
+    setText(this.scope,
+      isPartial ? t('To search an encrypted conversation, open it and select its search button.') : '');
     const isSearching = (isSupported || isEncrypted(conv)) && Boolean(query || conv);
     const place = isNarrow.matches ? places.narrow : places.wide;
     if (this.el.parentNode !== place) place.append(this.el);
@@ -72,9 +80,10 @@ export class SearchView {
     search.retryMissing();
     this.order.value = search.order;
     this.rows.update(results);
-    const offline = connection.state !== 'online' && 'You can search messages when you’re back online.';
-    const none = results.length === 0 && (state ? 'Searching…' : query && (more ? 'No results in recent messages' : 'No results'));
-    const missing = isIncomplete && !state && 'Some results may be missing. We’ll keep trying.';
+    const offline = connection.state !== 'online' && t('You can search messages when you’re back online.');
+    const none = results.length === 0
+      && (state ? t('Searching…') : query && (more ? t('No results in recent messages') : t('No results')));
+    const missing = isIncomplete && !state && t('Some results may be missing. We’ll keep trying.');
     setText(this.state, (state === 'failed' && error) || offline || missing || none || '');
     this.join.hidden = state !== 'failed' || !search.joinable;
     this.more.hidden = !more || state === 'failed';
@@ -107,7 +116,10 @@ export function faceOf(client, conv, { event, spans }, namesPlace = false) {
 export function row({ id, root, conv, from, name, picture, at, where, parts, stop, warning, repeated, written }, onOpen) {
   return h('li', {}, h('button', { class: 'result', type: 'button', tabindex: stop ? 0 : -1, onclick: () => onOpen(conv, id, root) },
     avatar(from, 'person', '', { name, picture }),
-    h('span', { class: 'conv-main' }, h('span', { class: 'conv-title', dir: 'auto' }, name), h('time', {}, at),
+    h('span', { class: 'conv-main' }, h('span', { class: 'conv-title', dir: 'auto', lang: '' }, name),
+      h('time', {}, at),
       remarks({ warning, repeated, written }),
-      h('span', { class: 'excerpt', dir: 'auto' }, parts.map(({ text, isMatch }) => (isMatch ? h('mark', {}, text) : text))), where && h('span', { class: 'meta', dir: 'auto' }, where))));
+      h('span', { class: 'excerpt', dir: 'auto', lang: '' },
+        parts.map(({ text, isMatch }) => (isMatch ? h('mark', {}, text) : text))),
+      where && h('span', { class: 'meta', dir: 'auto', lang: '' }, where))));
 }

@@ -2,6 +2,7 @@
 
 import { avatar, h, icon, iconButton, Rows } from '../shared/dom.mjs';
 import { clip, when, writing } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { badgeOf } from '../state/badges.mjs';
 import { lastWords } from '../state/items.mjs';
 import { SECTIONS, toggleSection } from '../state/sections.mjs';
@@ -14,6 +15,18 @@ import { SECTIONS, toggleSection } from '../state/sections.mjs';
 
 /** The section of the conversations that a search has found. */
 export const FOUND = 'Conversations';
+
+/** @type {Record<string, string>} by the name of the section */
+const HEADINGS = {
+  [FOUND]: t('Conversations'),
+  Favorites: t('Favorites'),
+  Rooms: t('Rooms'),
+  'Direct messages': t('Direct messages'),
+  Archived: t('Archived'),
+};
+
+/** @type {Record<string, string>} */
+const PRESENCES = { online: t('online'), away: t('away') };
 
 export class SectionsView {
   #client;
@@ -29,7 +42,7 @@ export class SectionsView {
     this.#client = client;
     this.#sections = [FOUND, ...SECTIONS].map((name, i) => {
       const toggle = h('button', { class: 'fold', type: 'button', onclick: () => toggleSection(client, name) },
-        icon('chevron'), name);
+        icon('chevron'), HEADINGS[name]);
       const heading = h('h2', { id: `list-${i}` });
       const list = h('ul', { 'aria-labelledby': heading.id });
       const rows = new Rows(list, {
@@ -55,7 +68,7 @@ export class SectionsView {
       el.hidden = !section;
       rows.update(section?.shown ?? []);
       if (!heading.firstChild || canCollapse !== heading.contains(toggle)) {
-        heading.replaceChildren(canCollapse ? toggle : name);
+        heading.replaceChildren(canCollapse ? toggle : HEADINGS[name]);
       }
       toggle.ariaExpanded = String(!section?.isCollapsed);
       toggle.tabIndex = !this.#tabStop && section === sections[0] ? 0 : -1;
@@ -79,7 +92,7 @@ function faceOf(client, c, isTabStop) {
   const { me, open, profiles } = client;
   const nameOf = (/** @type {string} */ user) => profiles.name(user, c.id);
   const user = c.person(me);
-  const typing = c.isOneToOne && c.typing.size > 0 ? 'Typing…' : writing([...c.typing.keys()].map(nameOf));
+  const typing = c.isOneToOne && c.typing.size > 0 ? t('Typing…') : writing([...c.typing.keys()].map(nameOf));
   const name = `draft.${me}/${c.id}`;
   const draft = c.id !== open && (client.drafts.get(`${name}/edit`) ?? client.drafts.get(name))?.text;
   const last = c.last && !c.hasExpired(c.last) ? lastWords(c.last, me, c.direct, nameOf, c.isGroup) : '';
@@ -92,7 +105,8 @@ function faceOf(client, c, isTabStop) {
     isGroup: c.isGroup,
     isPublic: c.isPublic,
     isEncrypted: c.isEncrypted,
-    preview: c.member ? clip(typing || (draft ? `Draft: ${draft}` : last), 120) : 'You’re no longer a member',
+    preview: c.member ? clip(typing || (draft ? t('Draft: {text}', { text: draft }) : last), 120)
+      : t('You’re no longer a member'),
     at: c.last ? when(c.last.ts) : '',
     badge: badgeOf(client, c),
     isTyping: typing !== '',
@@ -114,9 +128,10 @@ function row(face, on) {
   const { key, title, user, picture, presence, badge, isTyping, isMuted } = face;
   const classes = ['conv', badge.isBold && 'unread', isMuted && 'muted', face.hasLeft && 'left'].filter(Boolean);
   const states = [
-    presence, face.isGroup ? 'group' : !user && !face.isPublic && 'private', isMuted && 'muted',
-    face.hasDraft && 'has a draft', badge.isBold && 'unread', badge.hasMention && 'mentions you',
+    PRESENCES[presence], face.isGroup ? t('group') : !user && !face.isPublic && t('private'), isMuted && t('muted'),
+    face.hasDraft && t('has a draft'), badge.isBold && t('unread'), badge.hasMention && t('mentions you'),
   ];
+  const isPreviewOurs = isTyping || face.hasLeft;
   const props = {
     class: classes.join(' '),
     type: 'button',
@@ -128,17 +143,18 @@ function row(face, on) {
     h('button', props,
       user ? avatar(user, 'person', presence, { name: title, picture }) : roomIcon(face),
       h('span', { class: 'conv-main' },
-        h('span', { class: `conv-title${face.isEncrypted ? ' encrypted' : ''}`, dir: 'auto' }, title),
+        h('span', { class: `conv-title${face.isEncrypted ? ' encrypted' : ''}`, dir: 'auto', lang: '' }, title),
         h('time', {}, face.at),
-        h('span', { class: `conv-line${isTyping ? ' writes' : ''}`, dir: 'auto' }, face.preview),
+        h('span', { class: `conv-line${isTyping ? ' writes' : ''}`, dir: 'auto', lang: isPreviewOurs ? null : '' },
+          face.preview),
         h('span', { class: 'news' },
           user && isTyping && icon('more'),
-          face.hasFailed && h('span', { class: 'problem' }, 'Not sent'),
+          face.hasFailed && h('span', { class: 'problem' }, t('Not sent')),
           face.hasDraft && icon('pencil'),
           isMuted && icon('bellOff'),
           badge.text && h('span', { class: `dot number${badge.hasMention ? ' called' : ''}` }, badge.text),
           h('span', { class: 'sr' }, ` ${states.filter(Boolean).join(', ')}`)))),
-    iconButton('more', `More options for ${title}`, () => on.menu(key),
+    iconButton('more', t('More options for {name}', { name: title }), () => on.menu(key),
       { class: 'conv-more', tabindex: -1, 'aria-haspopup': 'menu' }));
 }
 
