@@ -1,10 +1,9 @@
 // The console's audit log.
 
 import { h, iconButton } from '../shared/dom.mjs';
-import { exactTime } from '../shared/format.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { dialog } from '../views/view_dialog.mjs';
 import { summarize } from './audit_words.mjs';
+import { dialog, exactTime } from './english.mjs';
 import { Listing, table } from './listing.mjs';
 import { facts, group, moment, tag } from './parts.mjs';
 

@@ -1,7 +1,7 @@
 // The console's list of bots.
 
-import { listed } from '../state/items.mjs';
 import { confirm } from './confirm.mjs';
+import { listed } from './english.mjs';
 import { Listing, table } from './listing.mjs';
 import { actionMenu, identity, moment, userLink } from './parts.mjs';
 

@@ -1,8 +1,9 @@
 // The dialog that asks before a command is sent, and the report of its result.
 
 import { h } from '../shared/dom.mjs';
-import { dialog, form } from '../views/view_dialog.mjs';
+import { form } from '../views/view_dialog.mjs';
 import { field } from '../dialogs/controls.mjs';
+import { dialog } from './english.mjs';
 import { button } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */

@@ -8,6 +8,7 @@ import { isControl, shortcutKey } from '../views/view_keys.mjs';
 import { Admin } from './api.mjs';
 import { auditSection } from './audit.mjs';
 import { botsSection } from './bots.mjs';
+import { ENGLISH } from './english.mjs';
 import { exportSection } from './export.mjs';
 import { regionsSection } from './regions.mjs';
 import { reportsSection } from './reports.mjs';
@@ -56,7 +57,7 @@ export class Console {
     this.#admin = new Admin(client, token);
     this.#chat = chat;
     /** @type {HTMLElement} */
-    this.el = h('div', { class: 'console' },
+    this.el = h('div', { class: 'console', ...ENGLISH },
       h('nav', { 'aria-label': 'Admin console' },
         h('p', { class: 'brand' }, 'Admin console'),
         h('button', { class: 'leave', type: 'button', onclick: onLeave }, icon('back'), 'Back to chat'),

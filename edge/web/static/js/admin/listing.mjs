@@ -1,7 +1,7 @@
 // A list from the API, one page at a time, with its search field and its states: loading, empty, incomplete, failed.
 
 import { h, icon, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { listed } from '../state/items.mjs';
+import { listed } from './english.mjs';
 import { button } from './parts.mjs';
 
 /** @import { Content } from './parts.mjs' */

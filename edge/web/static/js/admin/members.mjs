@@ -2,8 +2,8 @@
 
 import { h } from '../shared/dom.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { dialog } from '../views/view_dialog.mjs';
 import { confirm } from './confirm.mjs';
+import { dialog } from './english.mjs';
 import { Listing, table } from './listing.mjs';
 import { actionMenu, identity, moment, rowButton, switcher } from './parts.mjs';
 

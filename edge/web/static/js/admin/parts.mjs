@@ -2,18 +2,12 @@
 
 import { consoleAddress } from '../shared/address.mjs';
 import { avatar, h, iconButton } from '../shared/dom.mjs';
-import { exactTime, when } from '../shared/format.mjs';
-import { menu } from '../views/view_dialog.mjs';
+import { exactTime, menu, number, when } from './english.mjs';
 
 /** @import { Admin } from './api.mjs' */
 
 /** @typedef {Node | string | false | undefined} Content */
 /** @typedef {import('../views/view_dialog.mjs').Entry} Action */
-
-const numbers = new Intl.NumberFormat();
-
-/** @param {number} n */
-export const number = (n) => numbers.format(n);
 
 /**
  * Returns a number with its noun.

@@ -1,11 +1,12 @@
 // The console's overview of the regions, and the way to the SLO report.
 
 import { h, Rows, setText } from '../shared/dom.mjs';
-import { duration, exactTime, regionClass } from '../shared/format.mjs';
+import { regionClass } from '../shared/format.mjs';
 import { isCookie } from '../state/session.mjs';
 import { download } from '../settings/download.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { button, counted, facts, number, reporting, tag } from './parts.mjs';
+import { duration, exactTime, number } from './english.mjs';
+import { button, counted, facts, reporting, tag } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */
 /** @import { Section } from './console.mjs' */

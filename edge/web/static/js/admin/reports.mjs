@@ -1,10 +1,10 @@
 // The console's queue of reported messages.
 
 import { h, icon } from '../shared/dom.mjs';
-import { bytes, exactTime } from '../shared/format.mjs';
 import { toggle } from '../dialogs/controls.mjs';
 import { revokeBot } from './bots.mjs';
 import { confirm } from './confirm.mjs';
+import { bytes, exactTime } from './english.mjs';
 import { Listing } from './listing.mjs';
 import { BAN_EFFECT } from './members.mjs';
 import { actionMenu, button, identity, moment, reporting, switcher, tag, userLink } from './parts.mjs';

@@ -1,9 +1,9 @@
 // The console's retention periods: the installation's, and those of single rooms.
 
 import { h } from '../shared/dom.mjs';
-import { exactTime } from '../shared/format.mjs';
 import { field, select } from '../dialogs/controls.mjs';
 import { confirm } from './confirm.mjs';
+import { exactTime } from './english.mjs';
 import { Listing, table } from './listing.mjs';
 import { button, counted, reporting, rowButton } from './parts.mjs';
 import { chooseRoom, roomIdentity } from './sources.mjs';

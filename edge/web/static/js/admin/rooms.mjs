@@ -2,10 +2,11 @@
 
 import { h } from '../shared/dom.mjs';
 import { confirm } from './confirm.mjs';
+import { number } from './english.mjs';
 import { canExport, exportRoom } from './export.mjs';
 import { Listing, table } from './listing.mjs';
 import { showMembers } from './members.mjs';
-import { actionMenu, counted, group, number, rowButton, tag, userLink } from './parts.mjs';
+import { actionMenu, counted, group, rowButton, tag, userLink } from './parts.mjs';
 import { changeRoomRetention } from './retention.mjs';
 import { roomIdentity, roomSource } from './sources.mjs';
 

@@ -1,6 +1,6 @@
 // The lists of users and rooms, which several sections search.
 
-import { dialog } from '../views/view_dialog.mjs';
+import { dialog } from './english.mjs';
 import { Listing, table } from './listing.mjs';
 import { counted, identity, reporting, rowButton } from './parts.mjs';
 

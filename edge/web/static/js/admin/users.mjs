@@ -2,14 +2,15 @@
 
 import { copy } from '../shared/clipboard.mjs';
 import { h } from '../shared/dom.mjs';
-import { bytes, exactTime, regionClass } from '../shared/format.mjs';
+import { regionClass } from '../shared/format.mjs';
 import { hasRegions } from '../state/settings.mjs';
 import { field, select } from '../dialogs/controls.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { confirm } from './confirm.mjs';
+import { bytes, exactTime, number } from './english.mjs';
 import { exportUser } from './export.mjs';
 import { Listing, table } from './listing.mjs';
-import { actionMenu, counted, group, moment, number, searchLink, tag } from './parts.mjs';
+import { actionMenu, counted, group, moment, searchLink, tag } from './parts.mjs';
 import { userIdentity, userSource } from './sources.mjs';
 
 /** @import { Admin } from './api.mjs' */
