@@ -14,7 +14,6 @@ const UNITS = ['byte', 'kilobyte', 'megabyte', 'gigabyte'];
 /**
  * @param {string} title
  * @param {...Node | false} body
- * @returns {HTMLDialogElement}
  */
 export function dialog(title, ...body) {
   const box = Object.assign(shared.dialog(title, ...body), ENGLISH);
