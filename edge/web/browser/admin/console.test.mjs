@@ -341,3 +341,20 @@ test('with a token, an export says what it lacks and is then downloaded', async 
   assert.equal(readFileSync(await file.path(), 'utf8'), '{"content":"of the file"}');
   await alice.person.leave();
 });
+
+test('the console and its dialogs stay English and left to right in Arabic', async () => {
+  const alice = await open({}, { ...WIDE, locale: 'ar-EG' });
+  const { page } = alice;
+  const isEnglish = async (locator) => {
+    const seen = await locator.evaluate((el) => [el.lang, el.dir, getComputedStyle(el).textAlign]);
+    assert.deepEqual(seen, ['en', 'ltr', 'left']);
+    assert.doesNotMatch(await locator.evaluate((el) => el.outerHTML), /[٠-٩]/);
+  };
+  await page.evaluate(() => { location.hash = '#/admin/users'; });
+  await page.getByRole('button', { name: /^Actions for/ }).last().click();
+  await isEnglish(page.locator('.console'));
+  await isEnglish(alice.dialog);
+  await page.getByRole('menuitem').last().click();
+  await isEnglish(page.locator('.dialog'));
+  await alice.person.leave();
+});

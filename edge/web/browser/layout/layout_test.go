@@ -15,3 +15,13 @@ func TestLayout(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	browser.RunWithPage(t, "layout.test.mjs", "PARLEY_PICTURES="+*pictures)
 }
+
+func TestDirection(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "direction.test.mjs")
+}
+
+func TestTimeZone(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "time_zone.test.mjs")
+}
