@@ -16,7 +16,7 @@ test('no style sheet selects the siblings of any element', () => {
 
 /** What would stay as it is in English, in a mirrored layout or in another language. */
 const UNTRANSLATABLE = {
-  'a physical side': /(?:margin|padding|border)-(?:left|right)|[ {](?:left|right): (?!50%)|(?:align|float): (?:left|right)/,
+  'a physical side': /(?:margin-|padding-|border-|align: |float: )(?:left|right)|[ {](?:left|right): (?!50%)/,
   'different left and right sides': /(?:margin|padding|inset): [\w.-]+ ([\w.-]+) [\w.-]+ (?!\1;)[\w.-]+;/,
   'an alignment that Chromium ignores': /match-parent/,
   'a word': /content: [^;]*"[^";\\]*[A-Za-z]{2}[^";]*";/,

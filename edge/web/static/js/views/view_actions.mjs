@@ -122,7 +122,8 @@ export class Actions {
     const groups = [[
       canPost && ['reply', t('Reply'), () => view.composer.reply(item)],
       view.openThread && (canPost || item.replies > 0 || (can && item.root))
-        && ['thread', item.replies > 0 || item.root ? t('View thread') : t('Reply in thread'), () => view.openThread(id)],
+        && ['thread', item.replies > 0 || item.root ? t('View thread') : t('Reply in thread'),
+          () => view.openThread(id)],
       can && (item.text || item.files) && client.pins.isSupported
         && ['forward', t('Forward…'), ask('forward', item)], // a server without pins does not forward either
     ], [

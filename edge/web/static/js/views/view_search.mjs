@@ -34,8 +34,10 @@ export class SearchView {
       t('Show more results'));
     const join = () => client.on.dialog('confirmJoin', client.search.joinable, () => client.search.retry());
     this.join = h('button', { class: 'link', type: 'button', hidden: true, onclick: join }, t('Join room'));
-    const operators = h('details', {}, h('summary', {}, t('Search filters')), h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
-      h('button', { type: 'button', onclick: () => onOperator(name) }, h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
+    const operators = h('details', {}, h('summary', {}, t('Search filters')),
+      h('ul', {}, OPERATORS.map(([name, value, meaning]) => h('li', {},
+        h('button', { type: 'button', onclick: () => onOperator(name) },
+          h('code', {}, name, h('i', {}, value)), ' ', meaning)))));
     this.el = h('section',
       { class: 'found', 'aria-label': t('Search results'), onkeydown: ({ key }) => key === 'Escape' && onClose() },
       h('header', {}, h('h2', {}, t('Search results')), this.order, iconButton('close', t('Close search'), onClose)),
