@@ -48,8 +48,11 @@ export class Upload {
   // content resolves with a Blob of the same size that is sent in place of the file.
   // encrypt(content) resolves with {file, identity}. The server then gets that file, with its name and type.
   // explain(method, status, message) returns the problem for a refusal. chunk is the most bytes in one request.
-  constructor(file, { content = file, encrypt, conv, base, token, put, after, changed, explain, chunk = CHUNK }) {
-    Object.assign(this, { file, content, encrypt, conv, base, token, put, after, changed, explain });
+  // waiting is the problem while the server can't be reached.
+  constructor(file, {
+    content = file, encrypt, conv, base, token, put, after, changed, explain, waiting = WAITING, chunk = CHUNK,
+  }) {
+    Object.assign(this, { file, content, encrypt, conv, base, token, put, after, changed, explain, waiting });
     this.#chunk = chunk;
     this.name = file.name || 'file';
     this.type = file.type;
@@ -213,7 +216,7 @@ export class Upload {
         this.#patience = Math.min(2 * this.#patience, PATIENCE_LONGEST);
         this.#isPoolSuspect = true;
       }
-      throw new Error(WAITING);
+      throw new Error(this.waiting);
     } finally {
       this.#attempt = null;
     }
@@ -224,7 +227,7 @@ export class Upload {
 
     if (status === 401 && this.#usesSparePool) { // an upload token has expired, but the cookie may work again
       this.#isPoolSuspect = true;
-      throw new Error(WAITING);
+      throw new Error(this.waiting);
     }
     if (method !== 'POST' && (status === 404 || status === 410)) this.id = null; // the server has it no more: begin anew
     const error = new Error(this.explain?.(method, status, told(text)) ?? told(text));

@@ -2,6 +2,7 @@
 // sentence is chosen by the error's code and by what the user was doing.
 
 import { isFinalStatus } from '../../../../client/js/uploads.mjs';
+import { t } from './i18n.mjs';
 
 /**
  * @typedef {object} Failure an error of the client protocol, or "lost" if the connection ended first
@@ -30,13 +31,13 @@ import { isFinalStatus } from '../../../../client/js/uploads.mjs';
 
 /** @typedef {Record<string, string | ((request: Request, message: string) => string)>} Sentences by error code */
 
-const UNEXPECTED = 'Something went wrong. Please try again.';
-const TOO_MANY_PEOPLE = 'You can add up to 200 people at a time. Remove some names and try again.';
-const CHECK_NAMES = 'Check the names, or pick people from the suggestions.';
-const NOT_A_MEMBER = 'You’re no longer a member of this conversation. Ask a member to add you back.';
-const MESSAGE_GONE = 'The message was deleted, or you no longer have access to it.';
-const NO_GROUPS = 'Group messages aren’t available until Parley is upgraded. Enter a room name to create a room.';
-const RECOVERING = 'This room is being restored. Try again in a few minutes.';
+const UNEXPECTED = t('Something went wrong. Please try again.');
+const TOO_MANY_PEOPLE = t('You can add up to 200 people at a time. Remove some names and try again.');
+const CHECK_NAMES = t('Check the names, or pick people from the suggestions.');
+const NOT_A_MEMBER = t('You’re no longer a member of this conversation. Ask a member to add you back.');
+const MESSAGE_GONE = t('The message was deleted, or you no longer have access to it.');
+const NO_GROUPS = t('Group messages aren’t available until Parley is upgraded. Enter a room name to create a room.');
+const RECOVERING = t('This room is being restored. Try again in a few minutes.');
 
 /** The actions that a room's zone or a ban can forbid. Only the server knows the cause. */
 const ZONED_ACTIONS = ['create', 'add', 'join', 'join_room', 'attach', 'forward'];
@@ -50,33 +51,35 @@ const MAX_SEARCH_WORDS = 50;
 
 /** @type {Record<string, string>} by error code */
 const GENERAL = {
-  lost: 'Can’t reach Parley. Check your connection and try again.',
-  unavailable: 'Parley is temporarily unavailable. Try again in a moment.',
-  rate_limited: 'You’re doing that too often. Wait a moment and try again.',
-  unauthenticated: 'Your session has expired. Reload the page and sign in again.',
-  forbidden: 'You don’t have permission to do that. Contact your administrator for help.',
+  lost: t('Can’t reach Parley. Check your connection and try again.'),
+  unavailable: t('Parley is temporarily unavailable. Try again in a moment.'),
+  rate_limited: t('You’re doing that too often. Wait a moment and try again.'),
+  unauthenticated: t('Your session has expired. Reload the page and sign in again.'),
+  forbidden: t('You don’t have permission to do that. Contact your administrator for help.'),
   not_found: NOT_A_MEMBER,
-  too_large: 'That’s too long. Shorten it and try again.',
-  unsupported: 'This feature isn’t available. Contact your administrator for help.',
+  too_large: t('That’s too long. Shorten it and try again.'),
+  unsupported: t('This feature isn’t available. Contact your administrator for help.'),
 };
 
 /** @type {Record<string, string>} by the field that the server's message names */
 const INVALID_PROFILE = {
-  status: 'Couldn’t save your status. Remove any special characters and try again.',
-  status_until: 'Couldn’t save your status. Choose a later time to clear it, or check your device’s clock.',
-  time_zone: 'Couldn’t share your local time. Check your device’s time zone.',
+  status: t('Couldn’t save your status. Remove any special characters and try again.'),
+  status_until: t('Couldn’t save your status. Choose a later time to clear it, or check your device’s clock.'),
+  time_zone: t('Couldn’t share your local time. Check your device’s time zone.'),
 };
 
 /** @type {Record<string, Sentences>} by the result of actionOf */
 const BY_ACTION = {
-  message: { too_large: 'This message is too long. Shorten it and try again.' },
-  attach: { not_found: 'An attached file or this conversation is no longer available. Try attaching the file again.' },
-  forward: { not_found: 'The original message was changed or is no longer available. Try forwarding it again.' },
-  edit: { not_found: MESSAGE_GONE, forbidden: 'You can only edit messages that you wrote.' },
-  delete: { not_found: MESSAGE_GONE, forbidden: 'Only the author or a room owner can delete a message.' },
+  message: { too_large: t('This message is too long. Shorten it and try again.') },
+  attach: {
+    not_found: t('An attached file or this conversation is no longer available. Try attaching the file again.'),
+  },
+  forward: { not_found: t('The original message was changed or is no longer available. Try forwarding it again.') },
+  edit: { not_found: MESSAGE_GONE, forbidden: t('You can only edit messages that you wrote.') },
+  delete: { not_found: MESSAGE_GONE, forbidden: t('Only the author or a room owner can delete a message.') },
   reaction: { not_found: MESSAGE_GONE },
   thread: { not_found: MESSAGE_GONE },
-  history: { not_found: 'The messages are no longer available.' },
+  history: { not_found: t('The messages are no longer available.') },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),
     bad_request: (request, message) => {
@@ -92,94 +95,100 @@ const BY_ACTION = {
     bad_request: serverSentenceOr(CHECK_NAMES),
     too_large: TOO_MANY_PEOPLE,
   },
-  remove: { forbidden: 'Only room owners can remove people. Ask an owner for help.' },
+  remove: { forbidden: t('Only room owners can remove people. Ask an owner for help.') },
   ban: {
-    forbidden: serverSentenceOr('Only room owners can ban people. Ask an owner for help.'),
-    not_found: 'This person was never in the room, or you’re no longer a member.',
+    forbidden: serverSentenceOr(t('Only room owners can ban people. Ask an owner for help.')),
+    not_found: t('This person was never in the room, or you’re no longer a member.'),
     conflict: RECOVERING,
   },
   unban: {
-    forbidden: serverSentenceOr('Only room owners can unban people. Ask an owner for help.'),
+    forbidden: serverSentenceOr(t('Only room owners can unban people. Ask an owner for help.')),
     conflict: RECOVERING,
   },
   report: {
     not_found: MESSAGE_GONE,
-    conflict: 'You have too many open reports. Wait until an administrator has reviewed them.',
+    conflict: t('You have too many open reports. Wait until an administrator has reviewed them.'),
   },
   rename: {
-    forbidden: 'Only room owners can rename the room. Ask an owner for help.',
-    bad_request: serverSentenceOr('Enter another room name.'),
+    forbidden: t('Only room owners can rename the room. Ask an owner for help.'),
+    bad_request: serverSentenceOr(t('Enter another room name.')),
     conflict: RECOVERING,
   },
   configure: {
-    forbidden: 'Only room owners can change these settings. Ask an owner for help.',
-    bad_request: 'A public room needs a name. Enter one and try again.',
+    forbidden: t('Only room owners can change these settings. Ask an owner for help.'),
+    bad_request: t('A public room needs a name. Enter one and try again.'),
     conflict: RECOVERING,
   },
-  delete_room: { forbidden: 'Only room owners can delete the room. Ask an owner for help.', conflict: RECOVERING },
-  rooms: { too_large: 'Your search is too long. Try fewer words.' },
-  join_room: { not_found: 'This room was deleted or is no longer public. Ask a member for an invite link.' },
-  topic: { forbidden: 'Only room owners can change the topic. Ask an owner for help.', conflict: RECOVERING },
+  delete_room: { forbidden: t('Only room owners can delete the room. Ask an owner for help.'), conflict: RECOVERING },
+  rooms: { too_large: t('Your search is too long. Try fewer words.') },
+  join_room: { not_found: t('This room was deleted or is no longer public. Ask a member for an invite link.') },
+  topic: { forbidden: t('Only room owners can change the topic. Ask an owner for help.'), conflict: RECOVERING },
   role: {
-    forbidden: serverSentenceOr('Only room owners can change roles, and a room needs at least one owner.'),
-    not_found: 'This person is no longer in the room. Add them back first.',
+    forbidden: serverSentenceOr(t('Only room owners can change roles, and a room needs at least one owner.')),
+    not_found: t('This person is no longer in the room. Add them back first.'),
     conflict: RECOVERING,
   },
   pin: {
-    forbidden: 'Only owners can pin messages in this room. Ask an owner for help.',
+    forbidden: t('Only owners can pin messages in this room. Ask an owner for help.'),
     not_found: MESSAGE_GONE,
-    conflict: serverSentenceOr('Couldn’t pin this message. Try again in a few minutes.'),
+    conflict: serverSentenceOr(t('Couldn’t pin this message. Try again in a few minutes.')),
   },
-  unpin: { forbidden: 'Only owners can unpin messages in this room. Ask an owner for help.', conflict: RECOVERING },
-  invite: { conflict: 'This room has too many invite links. Revoke one and try again.' },
+  unpin: { forbidden: t('Only owners can unpin messages in this room. Ask an owner for help.'), conflict: RECOVERING },
+  invite: { conflict: t('This room has too many invite links. Revoke one and try again.') },
   uninvite: {
-    forbidden: 'Only the link’s creator or a room owner can revoke it. Ask an owner for help.',
-    not_found: 'Couldn’t find this invite link. It may have expired or been revoked.',
+    forbidden: t('Only the link’s creator or a room owner can revoke it. Ask an owner for help.'),
+    not_found: t('Couldn’t find this invite link. It may have expired or been revoked.'),
   },
   join: {
-    not_found: 'This invite link has expired or was revoked. Ask for a new one.',
-    bad_request: 'This invite link isn’t valid. Check that you copied all of it, or ask for a new one.',
-    too_large: 'This invite link isn’t valid. Ask for a new one.',
-    forbidden: 'You can’t join with this invite link. Ask a member of the room for a new one.',
+    not_found: t('This invite link has expired or was revoked. Ask for a new one.'),
+    bad_request: t('This invite link isn’t valid. Check that you copied all of it, or ask for a new one.'),
+    too_large: t('This invite link isn’t valid. Ask for a new one.'),
+    forbidden: t('You can’t join with this invite link. Ask a member of the room for a new one.'),
   },
   add_bot: {
-    forbidden: serverSentenceOr('Only room owners can add webhooks and bots. Ask an owner for help.'),
-    bad_request: 'Couldn’t use this name. Try a shorter one.',
-    conflict: serverSentenceOr('This name is taken. Choose another one.'),
+    forbidden: serverSentenceOr(t('Only room owners can add webhooks and bots. Ask an owner for help.')),
+    bad_request: t('Couldn’t use this name. Try a shorter one.'),
+    conflict: serverSentenceOr(t('This name is taken. Choose another one.')),
   },
   renew_bot: {
-    forbidden: serverSentenceOr('This bot was revoked. Delete it, and create a new one.'),
-    not_found: 'This bot was deleted. Create a new one.',
-    conflict: 'This bot already has a new token.',
+    forbidden: serverSentenceOr(t('This bot was revoked. Delete it, and create a new one.')),
+    not_found: t('This bot was deleted. Create a new one.'),
+    conflict: t('This bot already has a new token.'),
   },
   revoke_bot: {
-    forbidden: serverSentenceOr('Only room owners can revoke webhooks and bots.'),
-    not_found: 'This integration was already revoked, or you’re no longer a member.',
+    forbidden: serverSentenceOr(t('Only room owners can revoke webhooks and bots.')),
+    not_found: t('This integration was already revoked, or you’re no longer a member.'),
     conflict: serverSentenceOr(RECOVERING),
   },
   profile: {
-    too_large: 'This name is too long. Shorten it and try again.',
+    too_large: t('This name is too long. Shorten it and try again.'),
     bad_request: (_, message) => INVALID_PROFILE[message.split(':')[0]]
-      ?? 'Couldn’t save your profile. Remove any special characters from your name, or try another photo.',
+      ?? t('Couldn’t save your profile. Remove any special characters from your name, or try another photo.'),
   },
   search: {
     bad_request: ({ query = '' }, message) => invalidSearch(query, message),
-    too_large: 'Your search is too long. Try fewer words.',
-    unavailable: 'Search is temporarily unavailable. Try again in a moment.',
+    too_large: t('Your search is too long. Try fewer words.'),
+    unavailable: t('Search is temporarily unavailable. Try again in a moment.'),
   },
-  signal: { forbidden: serverSentenceOr('You can’t call this person.') },
-  push: { bad_request: 'Push notifications aren’t supported in this browser. Keep Parley open to get notifications.' },
-  notify: { conflict: 'Up to 1,000 conversations can have custom notifications. Reset one to your default first.' },
-  favourite: { conflict: 'You can have up to 1,000 favorites. Remove one first.' },
-  marked_unread: { conflict: 'You can mark up to 1,000 conversations as unread. Mark one as read first.' },
-  saved: { conflict: 'You can save up to 500 messages. Remove one first.' },
-  quiet: { bad_request: 'Couldn’t save your quiet hours. Check the start and end times and your device’s time zone.' },
+  signal: { forbidden: serverSentenceOr(t('You can’t call this person.')) },
+  push: {
+    bad_request: t('Push notifications aren’t supported in this browser. Keep Parley open to get notifications.'),
+  },
+  notify: { conflict: t('Up to 1,000 conversations can have custom notifications. Reset one to your default first.') },
+  favourite: { conflict: t('You can have up to 1,000 favorites. Remove one first.') },
+  marked_unread: { conflict: t('You can mark up to 1,000 conversations as unread. Mark one as read first.') },
+  saved: { conflict: t('You can save up to 500 messages. Remove one first.') },
+  quiet: {
+    bad_request: t('Couldn’t save your quiet hours. Check the start and end times and your device’s time zone.'),
+  },
   email: {
-    bad_request: 'Can’t send email to this address. Check it and try again.',
-    conflict: 'You’ve requested too many codes today. Try again tomorrow.',
-    unavailable: 'Couldn’t send the confirmation code. Try again in a moment.',
+    bad_request: t('Can’t send email to this address. Check it and try again.'),
+    conflict: t('You’ve requested too many codes today. Try again tomorrow.'),
+    unavailable: t('Couldn’t send the confirmation code. Try again in a moment.'),
   },
-  email_code: { bad_request: 'This code is incorrect or has expired. Check your latest email, or request a new code.' },
+  email_code: {
+    bad_request: t('This code is incorrect or has expired. Check your latest email, or request a new code.'),
+  },
 };
 
 /**
@@ -191,7 +200,9 @@ const BY_ACTION = {
  */
 export function explain({ code = '', message = '', reason }, request = {}, blocked = null) {
   const action = actionOf(request);
-  if (action === 'report' && reason === 'history') return 'This message is temporarily unavailable. Report it later.';
+  if (action === 'report' && reason === 'history') {
+    return t('This message is temporarily unavailable. Report it later.');
+  }
   const canBeAboutZone = code === 'unavailable' || (code === 'forbidden' && ZONED_ACTIONS.includes(action));
   if (canBeAboutZone && isForUsers(message)) return message;
   const canBeBlocked = action !== 'delete' && ['send', 'pin', 'unpin'].includes(request.t ?? '');
@@ -230,10 +241,10 @@ export function explainAdmin({ code = '', message = '' }) {
  * @returns {string}
  */
 export function explainDisconnect({ offline, code }) {
-  if (offline) return 'You’re offline. Check your internet connection.';
-  if (code === 'rate_limited') return 'Too many connections. Close other Parley tabs, or wait a moment.';
-  if (code === 'unavailable') return 'Parley is temporarily unavailable. Reconnecting…';
-  return 'Can’t reach Parley. Reconnecting…';
+  if (offline) return t('You’re offline. Check your internet connection.');
+  if (code === 'rate_limited') return t('Too many connections. Close other Parley tabs, or wait a moment.');
+  if (code === 'unavailable') return t('Parley is temporarily unavailable. Reconnecting…');
+  return t('Can’t reach Parley. Reconnecting…');
 }
 
 /**
@@ -248,15 +259,15 @@ export function explainUpload(method, status, message) {
   switch (status) {
     case 400:
       return method === 'PATCH' // the server checks the content when all of it has arrived
-        ? 'This file type isn’t allowed, or the file doesn’t match its extension. Try another file.'
-        : 'This file can’t be uploaded. Try another file, or contact your administrator.';
+        ? t('This file type isn’t allowed, or the file doesn’t match its extension. Try another file.')
+        : t('This file can’t be uploaded. Try another file, or contact your administrator.');
     case 401: return explain({ code: 'unauthenticated' });
     case 403: return explain({ code: 'forbidden' });
-    case 413: return 'This file is too large. Choose a smaller one.';
-    case 429: return 'Waiting for other uploads to finish…';
-    case 503: return 'Uploads are temporarily unavailable. Retrying…';
+    case 413: return t('This file is too large. Choose a smaller one.');
+    case 429: return t('Waiting for other uploads to finish…');
+    case 503: return t('Uploads are temporarily unavailable. Retrying…');
     default:
-      return isFinalStatus(status) ? 'Remove the file and try again.' : 'The upload was interrupted. Retrying…';
+      return isFinalStatus(status) ? t('Remove the file and try again.') : t('The upload was interrupted. Retrying…');
   }
 }
 
@@ -282,11 +293,12 @@ function serverSentenceOr(fallback) {
  * @returns {string}
  */
 function actionOf(request) {
-  const { t = '', kind = 'message', forward, files } = request;
-  if (t === 'send' && forward) return 'forward';
-  if (t === 'send') return files ? 'attach' : kind;
-  if (t !== 'notify') return t;
-  return ['email', 'email_code', 'favourite', 'marked_unread', 'saved', 'quiet'].find((field) => field in request) ?? t;
+  const { t: type = '', kind = 'message', forward, files } = request;
+  if (type === 'send' && forward) return 'forward';
+  if (type === 'send') return files ? 'attach' : kind;
+  if (type !== 'notify') return type;
+  const purposes = ['email', 'email_code', 'favourite', 'marked_unread', 'saved', 'quiet'];
+  return purposes.find((field) => field in request) ?? type;
 }
 
 /**
@@ -298,8 +310,9 @@ function unknownUser(users, message) {
   const words = (message.match(/[\w.:@-]+/g) ?? []).flatMap((word) => [word, word.replace(/[.:]$/, '')]);
   const isNamed = (/** @type {string} */ user) => words.includes(user) || message.includes(`"${user}"`);
   const named = users.length === 1 ? users : users.filter(isNamed);
-  const who = named.length === 1 ? `“${named[0]}”` : 'one of these people';
-  return `Couldn’t find ${who}. Check the spelling, or ask them to sign in to Parley first.`;
+  return named.length === 1
+    ? t('Couldn’t find “{name}”. Check the spelling, or ask them to sign in to Parley first.', { name: named[0] })
+    : t('Couldn’t find one of these people. Check the spelling, or ask them to sign in to Parley first.');
 }
 
 /**
@@ -316,26 +329,30 @@ export const placesIn = (query) => [...query.matchAll(FILTER)].filter(([, name])
  */
 function invalidSearch(query, message) {
   if (isForUsers(message)) return message;
-  if (message.startsWith('time_zone: ')) return 'Couldn’t search by date. Check your device’s time zone.';
+  if (message.startsWith('time_zone: ')) return t('Couldn’t search by date. Check your device’s time zone.');
   const filters = [...query.matchAll(FILTER)].map(([, name, quoted, bare]) => [name.toLowerCase(), quoted ?? bare]);
   for (const [name, value] of filters) {
     if (name === 'from') {
-      if (!value) return 'Enter a username after “from:”, such as from:bob.';
-      if (!USER.test(value) && message.includes(`from:${value}`)) return `Couldn’t find “${value}”. Try a username.`;
+      if (!value) return t('Enter a username after “from:”, such as from:bob.');
+      if (!USER.test(value) && message.includes(`from:${value}`)) {
+        return t('Couldn’t find “{name}”. Try a username.', { name: value });
+      }
     } else if (name === 'in') {
-      if (!value) return 'Enter a room or a username after “in:”, such as in:launch.';
+      if (!value) return t('Enter a room or a username after “in:”, such as in:launch.');
     } else if (name === 'has') {
-      if (!/^(file|link)$/i.test(value)) return 'Use has:file or has:link.';
+      if (!/^(file|link)$/i.test(value)) return t('Use has:file or has:link.');
     } else if (!isDate(value)) {
-      return `Enter a date after “${name}:”, such as ${name}:2026-01-31.`;
+      return t('Enter a date after “{filter}”, such as {example}.', {
+        filter: `${name}:`, example: `${name}:2026-01-31`,
+      });
     }
   }
   const words = query.replace(FILTER, ' ').match(/[\p{L}\p{N}]+/gu) ?? [];
-  if (words.length > MAX_SEARCH_WORDS) return 'Your search is too long. Try fewer words.';
-  if (words.length === 0 && filters.length === 0) return 'Enter a word to search for.';
+  if (words.length > MAX_SEARCH_WORDS) return t('Your search is too long. Try fewer words.');
+  if (words.length === 0 && filters.length === 0) return t('Enter a word to search for.');
   const unknown = filters.find(([name, value]) => name === 'in' && message.includes(value));
-  if (unknown) return `None of your conversations is named “${unknown[1]}”. Check the spelling.`;
-  return 'This search is too broad. Add a word or a filter.';
+  if (unknown) return t('None of your conversations is named “{name}”. Check the spelling.', { name: unknown[1] });
+  return t('This search is too broad. Add a word or a filter.');
 }
 
 /**

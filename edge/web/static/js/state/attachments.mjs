@@ -5,6 +5,7 @@
 // and a heartbeat would need timers, which hidden tabs delay.
 
 import { lacksFiles } from './outbox.mjs';
+import { t } from '../shared/i18n.mjs';
 
 /** @import { Client } from './client.mjs' */
 
@@ -22,7 +23,7 @@ import { lacksFiles } from './outbox.mjs';
 
 const ANSWER_WITHIN = 5000; // ms
 const GONE = 'gone'; // in place of a question
-const INTERRUPTED = 'The upload was interrupted.';
+const INTERRUPTED = t('The upload was interrupted.');
 
 export class Attachments {
   #client;
@@ -170,8 +171,10 @@ export class Attachments {
     const uploads = files.of(item.batch);
     const failed = uploads.find(({ state }) => state === 'failed');
 
-    if (failed) this.#end(item, { state: 'failed', error: `Couldn’t upload “${failed.name}”. ${failed.problem}` });
-    else if (uploads.some(({ state }) => state !== 'done')) item.state = 'uploading';
+    if (failed) {
+      const error = `${t('Couldn’t upload “{name}”.', { name: failed.name })} ${failed.problem}`;
+      this.#end(item, { state: 'failed', error });
+    } else if (uploads.some(({ state }) => state !== 'done')) item.state = 'uploading';
     else this.#end(item, { state: 'queued', error: '', files: files.describe(item.batch) });
   }
 

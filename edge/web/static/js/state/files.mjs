@@ -4,6 +4,7 @@ import { Upload } from '../../../../client/js/uploads.mjs';
 import { credentialsFor } from '../../../../client/js/cookie.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { explain, explainUpload } from '../shared/errors.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { transfer } from '../shared/transfer.mjs';
 
 export const MOST = 10; // files in one message
@@ -43,12 +44,21 @@ export class Files {
   add(draft, files, conv) {
     const { client, limit } = this;
     const all = this.of(draft);
-    if (all.length + files.length > MOST) throw new Error(`You can attach up to ${MOST} files to a message.`);
-    const subject = ({ name }) => (files.length === 1 ? 'This file' : `“${name}”`);
+    if (all.length + files.length > MOST) {
+      throw new Error(plural(MOST, 'You can attach up to {count} file to a message.',
+        'You can attach up to {count} files to a message.'));
+    }
     const empty = files.find(({ size }) => size === 0);
-    if (empty) throw new Error(`${subject(empty)} is empty. Choose another file.`);
+    if (empty) {
+      throw new Error(files.length === 1 ? t('This file is empty. Choose another file.')
+        : t('“{name}” is empty. Choose another file.', { name: empty.name }));
+    }
     const large = files.find(({ size }) => size > limit);
-    if (large) throw new Error(`${subject(large)} is too large. Choose a file under ${roundedSize(limit)}.`);
+    if (large) {
+      const size = roundedSize(limit);
+      throw new Error(files.length === 1 ? t('This file is too large. Choose a file under {size}.', { size })
+        : t('“{name}” is too large. Choose a file under {size}.', { name: large.name, size }));
+    }
     this.added.set(draft, [...all, ...files.map((file) => this.#upload(file, conv, false))]);
     client.on.changed();
   }
@@ -61,13 +71,14 @@ export class Files {
       on.changed();
       return stripped;
     }, ({ code, message }) => {
-      throw Object.assign(new Error(code === 'download' ? message : 'Couldn’t read this file. Attach it again.'), { isFinal: true });
+      const problem = code === 'download' ? message : t('Couldn’t read this file. Attach it again.');
+      throw Object.assign(new Error(problem), { isFinal: true });
     });
     const base = () => connection.places.at.url;
     const encrypt = isEncrypted(conv) ? async (file) => (await this.client.encrypted.load()).files.encrypt(file) : undefined;
     const upload = new Upload(original, {
       content, encrypt, conv, base, token: connection.token, put: this.put, after, changed: on.changed,
-      explain: explainUpload,
+      explain: explainUpload, waiting: t('Waiting for connection…'),
     });
     const unsubscribe = this.client.onFrame('welcome', () => upload.noteReconnect());
     upload.ended.then(unsubscribe);
@@ -144,8 +155,10 @@ export class Files {
       await new Promise((resolve) => { this.client.after(resolve, 1000 * seconds); });
       return connection.state === 'online' ? this.#ask(conv, id, repeats + 1) : lost();
     }
-    if (answer.status === 503) throw new Error('Files are temporarily unavailable. Try again in a moment.');
-    if (answer.status === 404) throw new Error('This file is no longer available. Ask the sender to share it again.');
+    if (answer.status === 503) throw new Error(t('Files are temporarily unavailable. Try again in a moment.'));
+    if (answer.status === 404) {
+      throw new Error(t('This file is no longer available. Ask the sender to share it again.'));
+    }
     if (!answer.ok) throw new Error(explain(await answer.json().catch(() => ({}))));
     const { url, expires } = await answer.json().catch(lost);
     return { url: new URL(url, base).href, expires };
@@ -153,6 +166,8 @@ export class Files {
 }
 
 function roundedSize(bytes) {
-  const [unit, size] = [['GB', 2 ** 30], ['MB', 2 ** 20]].find(([, n]) => bytes >= n) ?? ['KB', 2 ** 10];
-  return `${Math.floor(10 * bytes / size) / 10} ${unit}`;
+  const inUnitsOf = (unit) => Math.floor(10 * bytes / unit) / 10;
+  if (bytes >= 2 ** 30) return t('{size} GB', { size: inUnitsOf(2 ** 30) });
+  if (bytes >= 2 ** 20) return t('{size} MB', { size: inUnitsOf(2 ** 20) });
+  return t('{size} KB', { size: inUnitsOf(2 ** 10) });
 }
