@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/transport"
 )
 
@@ -44,7 +45,7 @@ func (s *Server) AdmitAnonymous(ctx context.Context, r *http.Request, token stri
 	s.metrics.refusedConnections.WithLabelValues("rate").Inc()
 	return &wire.Error{
 		Code:    wire.CodeRateLimited,
-		Message: "Too many requests from your network. Try again in a moment.",
+		Message: sentence.NetworkRateLimited,
 		RetryMS: max(wait, time.Second).Milliseconds(),
 	}
 }

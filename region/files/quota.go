@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
@@ -34,8 +35,7 @@ const (
 )
 
 // errOverQuota is shown to users as it is.
-var errOverQuota = refusalf(
-	"You don't have enough storage left for this file. Delete messages with files to free up space.")
+var errOverQuota = refusalf("%s", sentence.FileOverQuota)
 
 // payerOf returns the user toward whose quota and shares a user's files count: the creator of a bot, or else the user.
 func (f *Files) payerOf(ctx context.Context, user string) string {

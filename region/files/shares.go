@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -28,11 +29,9 @@ const (
 )
 
 // Errors of BeginUpload, which users see as they are.
-//
-//nolint:revive,staticcheck // sentences for chat users
 var (
-	errUserUploads = errors.New("You're uploading too many files at once. This one will start when another finishes.")
-	errNodeUploads = errors.New("The server is busy with other uploads. This one will start shortly.")
+	errUserUploads = errors.New(sentence.UploadWaitsForUser)
+	errNodeUploads = errors.New(sentence.UploadWaitsForServer)
 )
 
 // BeginUpload admits a request of a user that writes content. end must be called after it. An error means that the

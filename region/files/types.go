@@ -7,6 +7,7 @@ import (
 
 	"github.com/gabriel-vasile/mimetype"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -39,8 +40,7 @@ func (f *Files) typeOf(stated string, head []byte) (string, error) {
 		return refined, nil
 	}
 	if !f.permits(detected) {
-		return "", refusalf("Files of type %s aren't allowed. Allowed types: %s.",
-			detected, strings.Join(f.cfg.Types, ", "))
+		return "", refusalf("%s", sentence.FileTypeNotAllowed(detected, strings.Join(f.cfg.Types, ", ")))
 	}
 	return detected, nil
 }

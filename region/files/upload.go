@@ -11,6 +11,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
@@ -74,24 +75,28 @@ func refusalf(format string, args ...any) error {
 	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(format, args...))
 }
 
-// formatSize returns a number of bytes in the largest unit that it fills, such as 1.5 MB.
-func formatSize(n int64) string {
-	size := float64(n)
-	units := []string{"bytes", "KB", "MB", "GB"}
-	for size >= 1024 && len(units) > 1 {
-		size = size / 1024
-		units = units[1:]
+// tooLarge returns the sentence for a file over a limit in bytes. It uses the largest unit that the limit fills, as in
+// 1.5 MB.
+func tooLarge(limit int64) string {
+	in := func(unit float64) string { return fmt.Sprintf("%.4g", float64(limit)/unit) }
+	switch {
+	case limit >= 1<<30:
+		return sentence.FileTooLargeGB(in(1 << 30))
+	case limit >= 1<<20:
+		return sentence.FileTooLargeMB(in(1 << 20))
+	case limit >= 1<<10:
+		return sentence.FileTooLargeKB(in(1 << 10))
 	}
-	return fmt.Sprintf("%.4g %s", size, units[0])
+	return sentence.FileTooLargeBytes(limit)
 }
 
 // Create implements Uploads.
 func (l localUploads) Create(ctx context.Context, user string, file event.File) (Upload, error) {
 	if file.Size < 1 {
-		return Upload{}, refusalf("This file is empty.")
+		return Upload{}, refusalf("%s", sentence.FileEmpty)
 	}
 	if file.Size > l.cfg.MaxBytes {
-		return Upload{}, refusalf("This file is too large. The limit is %s.", formatSize(l.cfg.MaxBytes))
+		return Upload{}, refusalf("%s", tooLarge(l.cfg.MaxBytes))
 	}
 	if err := l.checkAvailable(ctx, user); err != nil {
 		return Upload{}, err
@@ -123,7 +128,7 @@ func (l localUploads) checkAvailable(ctx context.Context, user string) error {
 
 	err := r.Peers.Check(ctx, r.UserShard(user), feature.Files)
 	if missing, ok := errors.AsType[*feature.Error](err); ok {
-		return refusalf("%s", missing.Sentence())
+		return refusalf("%s", sentence.FilesNeedUpgrade(missing.Region))
 	}
 	return nil // a log without a leader does not prevent uploads
 }

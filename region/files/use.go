@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -74,7 +75,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	if len(uses) == 0 && !zone.Allows(HomeOf(id)) {
 		return &state.Refusal{
 			Code:    state.Forbidden,
-			Message: "This file was uploaded outside this room's zone. Upload it again.",
+			Message: sentence.FileOutsideZone,
 		}
 	}
 
@@ -83,8 +84,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 		return !convOf(u).IsPinned() || (zone != nil && !slices.ContainsFunc(zone.GetRegions(), isOutside))
 	}
 	if len(uses) > 0 && !slices.ContainsFunc(uses, covers) {
-		return &state.Refusal{Code: state.Forbidden, Message: fmt.Sprintf(
-			"This file is in a room pinned to the %s zone, so you can't send it outside that zone.", uses[0].GetZone())}
+		return &state.Refusal{Code: state.Forbidden, Message: sentence.FilePinnedToZone(uses[0].GetZone())}
 	}
 	return nil
 }

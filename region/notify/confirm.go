@@ -7,6 +7,7 @@ import (
 	"math/big"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -33,7 +34,7 @@ func (n *Notifier) ChangeEmail(ctx context.Context, user, address string, issued
 	if n.cfg.Mail == nil {
 		return &state.Refusal{
 			Code:    "unsupported",
-			Message: "Email isn't set up on this server. Ask your administrator to configure notifications.smtp.",
+			Message: sentence.EmailOff,
 		}
 	}
 

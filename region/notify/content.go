@@ -10,6 +10,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/internal/text/markdown"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -28,8 +29,9 @@ type content struct {
 	From   string `json:"from,omitempty"`   // the sender's display name
 	Sender string `json:"sender,omitempty"` // and their username
 	Text   string `json:"text,omitempty"`
-	Event  string `json:"event,omitempty"`  // the latest message
-	Thread string `json:"thread,omitempty"` // the root, if Event stays in its thread
+	TextID string `json:"text_id,omitempty"` // of Text, if the server has worded it
+	Event  string `json:"event,omitempty"`   // the latest message
+	Thread string `json:"thread,omitempty"`  // the root, if Event stays in its thread
 	// MessageKey is the same for all copies of Event, so devices recognize a repeated notification by it.
 	MessageKey string `json:"message_key,omitempty"`
 	Count      int    `json:"count,omitempty"`
@@ -82,8 +84,18 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	c.Sender = latest.From
 	c.From = cmp.Or(names[latest.From], latest.From)
 	c.Title = cmp.Or(titleOf(n.chat, n.settings.GetUser(), names), c.From)
-	c.Text = textOf(latest)
+	if latest.IsCall() {
+		c.setSentence(textOf(latest))
+	} else {
+		c.Text = textOf(latest)
+	}
 	return c
+}
+
+// setSentence sets a text that the server has worded, with its ID. Such a text has no arguments.
+func (c *content) setSentence(english string) {
+	c.Text = english
+	c.TextID, _ = sentence.Identify(english)
 }
 
 // hidesContentOf reports whether a conversation's notifications omit names and text. They always do for a pinned room:
@@ -96,7 +108,7 @@ func (w *worker) hidesContentOf(conv event.Conv) bool {
 // textOf returns the text of a message without its formatting, or the names of its files. It describes a call.
 func textOf(e *event.Event) string {
 	if call, ok := e.Call(); ok {
-		return call.Summary()
+		return callText(call)
 	}
 	if e.Text != "" {
 		return shorten(markdown.Plain(e.Text, cmp.Or(e.Forwarded, e.From)), maxPreview)
@@ -109,6 +121,17 @@ func textOf(e *event.Event) string {
 		}
 	}
 	return shorten(strings.Join(files, ", "), maxPreview)
+}
+
+// callText describes a call. Only a missed one notifies, so no other is translated.
+func callText(call event.Call) string {
+	switch {
+	case call.Kind != event.KindCallMissed:
+		return call.Summary()
+	case call.Video:
+		return sentence.PushMissedVideoCall
+	}
+	return sentence.PushMissedVoiceCall
 }
 
 // ttl returns how long a push service keeps the notification for a device that is offline.

@@ -7,16 +7,13 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
-const (
-	// correctionDevice, among the devices of a notice, means that the webhook must be sent the correction or withdrawal
-	// again. That comes first when the notice is due.
-	correctionDevice = "correction"
-	// deletedText replaces the text of a deleted message in a browser.
-	deletedText = "This message was deleted."
-)
+// correctionDevice, among the devices of a notice, means that the webhook must be sent the correction or withdrawal
+// again. That comes first when the notice is due.
+const correctionDevice = "correction"
 
 func isCorrecting(n *logpb.Notice) bool { return slices.Contains(n.GetDevices(), correctionDevice) }
 
@@ -129,7 +126,8 @@ func (w *worker) replaceInBrowsers(ctx context.Context, r *review, c content) {
 	}
 
 	if c.Read {
-		c = content{Conv: c.Conv, Event: r.shownID().String(), Text: deletedText, Silent: true}
+		c = content{Conv: c.Conv, Event: r.shownID().String(), Silent: true}
+		c.setSentence(sentence.PushMessageDeleted)
 	}
 	c.order = r.order
 	w.eachDevice(ctx, r.settings, &logpb.Notice{}, browsers, c, false)

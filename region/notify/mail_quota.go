@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -74,7 +75,7 @@ func (l *Letter) Send(ctx context.Context) error {
 		n.cfg.Logger.Info("the mail server rejected a recipient", "user", l.user, "err", err)
 		return &state.Refusal{
 			Code:    state.BadRequest,
-			Message: "We couldn't send email to this address. Check it and try again.",
+			Message: sentence.EmailRejected,
 		}
 	}
 

@@ -44,7 +44,7 @@ func TestLaterPushHasALaterOrderAlthoughEachLeaderHasASlowerClock(t *testing.T) 
 	r.remove(conv, two)
 	expect("one")
 	r.remove(conv, one) // and with it the notice
-	expect(deletedText)
+	expect("This message was deleted.")
 	r.call(conv, "c", event.KindCallStarted)
 	expect("Incoming video call")
 	r.call(conv, "c", event.KindCallMissed)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -218,6 +219,14 @@ func callContent(start *event.Event, call string) content {
 	return content{Conv: start.Conv.String(), Event: start.ID().String(), MessageKey: messageKeyOf(start), Call: call}
 }
 
+// ringText returns the text of a call that rings.
+func ringText(call event.Call) string {
+	if call.Video {
+		return sentence.PushIncomingVideoCall
+	}
+	return sentence.PushIncomingVoiceCall
+}
+
 // sendRing rings the devices of a user, unless the user's share of the requests is taken.
 func (w *worker) sendRing(ctx context.Context, n *notification, names map[string]string, order string, sent *sentRing) {
 	start := n.latest()
@@ -233,7 +242,7 @@ func (w *worker) sendRing(ctx context.Context, n *notification, names map[string
 		c.Sender = start.From
 		c.From = cmp.Or(names[start.From], start.From)
 		c.Title = c.From
-		c.Text = "Incoming " + call.Media() + " call"
+		c.setSentence(ringText(call))
 		c.Video = call.Video
 	}
 

@@ -30,7 +30,7 @@ func TestCallRingsOnceAndItsMissedCallReplacesTheRing(t *testing.T) {
 	ring := phone.Next()
 	require.Equal(t, map[string]any{
 		"conv": conv.String(), "event": start.String(), "title": "ann", "from": "ann", "sender": "ann",
-		"text": "Incoming video call", "call": "ringing", "video": true,
+		"text": "Incoming video call", "text_id": "push_incoming_video_call", "call": "ringing", "video": true,
 	}, withoutKey(t, withoutOrder(t, ring)))
 	require.Equal(t, "high", ring.Urgency)
 	require.Equal(t, ringTime, ring.TTL)
@@ -40,7 +40,7 @@ func TestCallRingsOnceAndItsMissedCallReplacesTheRing(t *testing.T) {
 	missed := phone.Next()
 	require.Equal(t, map[string]any{
 		"conv": conv.String(), "event": end.String(), "title": "ann", "from": "ann", "sender": "ann",
-		"text": "Missed video call", "call": "missed", "count": 1.0,
+		"text": "Missed video call", "text_id": "push_missed_video_call", "call": "missed", "count": 1.0,
 	}, withoutKey(t, withoutOrder(t, missed)))
 	require.Equal(t, maxAge, missed.TTL)
 	require.Zero(t, own.Received())

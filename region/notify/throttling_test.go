@@ -52,6 +52,6 @@ func TestDeletedTextsLeaveABrowserThatWasOffline(t *testing.T) {
 	phone.SetOffline(false)
 	require.Equal(t, len(messages), phone.Received())
 	for range messages {
-		require.Equal(t, deletedText, phone.Next().Content["text"])
+		require.Equal(t, "This message was deleted.", phone.Next().Content["text"])
 	}
 }

@@ -3,12 +3,12 @@ package rooms
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/text/lookalike"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -20,7 +20,7 @@ const nameTimeout = 2 * time.Second
 // ErrInvisibleName refuses a room name that has no visible characters.
 var ErrInvisibleName = &state.Refusal{
 	Code:    state.BadRequest,
-	Message: "This name is invisible. Choose a name with a letter, a digit or a symbol.",
+	Message: sentence.RoomNameInvisible,
 }
 
 // CheckName returns a Refusal if a name is invisible, or if another public room that isn't archived has a name that
@@ -51,9 +51,8 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 	}
 
 	return &state.Refusal{
-		Code: state.Conflict,
-		Message: fmt.Sprintf("A public room named “%s” already exists. Choose another name, or make this room private.",
-			page.Rooms[i].GetName()),
+		Code:    state.Conflict,
+		Message: sentence.RoomNameTaken(page.Rooms[i].GetName()),
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -27,9 +28,7 @@ const (
 )
 
 // errTooMany means that a search needs more than maxReads.
-//
-//nolint:revive,staticcheck // a sentence for chat users
-var errTooMany = errors.New("Too many messages match. Narrow your search with another word, a date or in:NAME.")
+var errTooMany = errors.New(sentence.SearchTooBroad)
 
 var _ commitlog.Index = (*indexer)(nil)
 

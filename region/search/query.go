@@ -2,11 +2,11 @@ package search
 
 import (
 	"errors"
-	"fmt"
 	"strings"
 	"time"
 	"unicode"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -33,51 +33,51 @@ type phraseWord struct {
 	isPrefix bool // longer words match too
 }
 
-// operators are the names before a colon that have a meaning.
-var operators = map[string]func(q *query, value string) error{
-	"from": func(q *query, value string) error {
+// operators are the names before a colon that have a meaning. Each returns the sentence for an invalid value, or nil.
+var operators = map[string]func(q *query, value string) sentence.Format{
+	"from": func(q *query, value string) sentence.Format {
 		value = strings.TrimPrefix(value, "@")
 		q.from = append(q.from, value)
 		if event.CheckUser(value) != nil {
-			return errors.New("a username, such as from:bob")
+			return sentence.SearchInvalidFrom
 		}
 		return nil
 	},
-	"in": func(q *query, value string) error {
+	"in": func(q *query, value string) sentence.Format {
 		q.in = append(q.in, value)
 		if value == "" {
-			return errors.New(`a room or a username, such as in:bob or in:"book club"`)
+			return sentence.SearchInvalidIn
 		}
 		return nil
 	},
-	"before": func(q *query, value string) error {
-		start, _, err := parseTime(value)
+	"before": func(q *query, value string) sentence.Format {
+		start, _, invalid := parseTime(value)
 		if q.before == 0 || start < q.before {
 			q.before = start
 		}
-		return err
+		return invalid
 	},
-	"after": func(q *query, value string) error {
-		_, end, err := parseTime(value)
+	"after": func(q *query, value string) sentence.Format {
+		_, end, invalid := parseTime(value)
 		q.since = max(q.since, end)
-		return err
+		return invalid
 	},
-	"on": func(q *query, value string) error {
-		start, end, err := parseTime(value)
+	"on": func(q *query, value string) sentence.Format {
+		start, end, invalid := parseTime(value)
 		q.since = max(q.since, start)
 		if q.before == 0 || end < q.before {
 			q.before = end
 		}
-		return err
+		return invalid
 	},
-	"has": func(q *query, value string) error {
+	"has": func(q *query, value string) sentence.Format {
 		switch strings.ToLower(value) {
 		case "file":
 			q.hasFile = true
 		case "link":
 			q.hasLink = true
 		default:
-			return errors.New("has:file or has:link")
+			return sentence.SearchInvalidHas
 		}
 		return nil
 	},
@@ -85,13 +85,13 @@ var operators = map[string]func(q *query, value string) error{
 
 // parseTime returns the start and the end of a day in UTC, or the same time twice. The results are at least 1, because
 // 0 means no limit.
-func parseTime(value string) (start, end int64, err error) {
+func parseTime(value string) (start, end int64, invalid sentence.Format) {
 	if day, err := time.Parse(time.DateOnly, value); err == nil {
 		return max(1, day.UnixMilli()), max(1, day.AddDate(0, 0, 1).UnixMilli()), nil
 	}
 	at, err := time.Parse(time.RFC3339, value)
 	if err != nil {
-		return 0, 0, errors.New("a date, such as 2026-12-24, or a time, such as 2026-12-24T18:00:00+01:00")
+		return 0, 0, sentence.SearchInvalidDate
 	}
 	return max(1, at.UnixMilli()), max(1, at.UnixMilli()), nil
 }
@@ -104,20 +104,18 @@ func Check(text string) error {
 
 // parse parses a query: words, "phrases", and operators with a value, such as from:bob. Other words with a colon are
 // text.
-//
-//nolint:revive,staticcheck // the errors are sentences for chat users
 func parse(text string) (*query, error) {
 	q := &query{}
 	if len(text) > event.MaxQuery {
-		return nil, fmt.Errorf("This search is too long. Use at most %d characters.", event.MaxQuery)
+		return nil, errors.New(sentence.SearchCharacterLimit(event.MaxQuery))
 	}
 
 	words := 0
 	endsInWord := false
 	for _, part := range partsOf(text) {
 		if part.operator != "" {
-			if err := operators[part.operator](q, part.text); err != nil {
-				return nil, fmt.Errorf("%s:%s isn't a valid filter. Use %w.", part.operator, part.text, err)
+			if invalid := operators[part.operator](q, part.text); invalid != nil {
+				return nil, errors.New(invalid(part.operator + ":" + part.text))
 			}
 			continue
 		}
@@ -128,7 +126,7 @@ func parse(text string) (*query, error) {
 		}
 		words += len(p)
 		if words > maxWords {
-			return nil, fmt.Errorf("This search is too long. Use at most %d words.", maxWords)
+			return nil, errors.New(sentence.SearchWordLimit(maxWords))
 		}
 		q.phrases = append(q.phrases, p)
 		endsInWord = !part.isQuoted
@@ -154,7 +152,7 @@ func parse(text string) (*query, error) {
 
 	if len(q.phrases) == 0 && len(q.from) == 0 && len(q.in) == 0 && q.since == 0 && q.before == 0 && !q.hasFile &&
 		!q.hasLink {
-		return nil, errors.New(`Enter a word, a "phrase" or a filter (from:, in:, before:, after:, on: or has:).`)
+		return nil, errors.New(sentence.SearchEmpty)
 	}
 	return q, nil
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
@@ -46,7 +47,7 @@ func refusalOf(err error) *wire.Error {
 	case errors.Is(err, keyring.ErrMissingKey), errors.Is(err, keyring.ErrCorrupt):
 		return &wire.Error{
 			Code:    wire.CodeUnavailable,
-			Message: "The server can't read or store this file. If this continues, contact your administrator.",
+			Message: sentence.FileUnreadable,
 			RetryMS: fileRetryMS,
 		}
 	case errors.Is(err, shard.ErrUnavailable):
@@ -150,7 +151,7 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	if errors.Is(err, files.ErrNotFound) { // a new URL wouldn't help
 		writeError(w, &wire.Error{
 			Code:    wire.CodeNotFound,
-			Message: "This file is no longer available. Ask the sender to share it again.",
+			Message: sentence.FileGone,
 		})
 		return
 	}

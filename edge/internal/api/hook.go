@@ -10,14 +10,14 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // serveHook posts a message in Slack's format to a room. The path has the token of a bot.
 func (h *handler) serveHook(w http.ResponseWriter, r *http.Request) {
 	if conv, err := event.ParseConv(r.PathValue("conv")); err == nil && conv.IsEncrypted() {
-		const message = "Webhooks can't post in an end-to-end encrypted room."
-		writeError(w, &wire.Error{Code: wire.CodeForbidden, Message: message})
+		writeError(w, &wire.Error{Code: wire.CodeForbidden, Message: sentence.WebhookInEncryptedRoom})
 		return
 	}
 

@@ -175,12 +175,6 @@ func addGroup(c *wire.Conversation) {
 	}
 }
 
-// The reasons for which a conversation ends without a leave event.
-const (
-	endDeleted = "This room was deleted."
-	endRemoved = "You're no longer a member of this room."
-)
-
 // announceEndLocked tells a client that a room is gone, as if it had resumed with the room's cursor. No event of the
 // room follows, unless it is announced again.
 func (s *Subscriber) announceEndLocked(id event.Conv, reason string) {

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region"
@@ -315,9 +316,9 @@ func (h *Hub) removeMembersLocked(id event.Conv, info *state.ConversationInfo, h
 			for _, s := range u.sessions {
 				s.endConversationLocked(lc)
 				if info.Settings.IsDeleted() || info.Settings.IsHidden() {
-					s.announceEndLocked(id, endDeleted)
+					s.announceEndLocked(id, sentence.RoomDeleted)
 				} else if !hasLeaveEvent {
-					s.announceEndLocked(id, endRemoved)
+					s.announceEndLocked(id, sentence.NoLongerMember)
 				}
 				go s.watches.reviewAll() // ends with the session at the latest
 			}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -80,7 +81,7 @@ func (j *Join) expire() {
 	s.queue.Send(&wire.Error{
 		Re:      j.id,
 		Code:    wire.CodeUnavailable,
-		Message: "This conversation hasn't arrived yet. It will appear when it does, unless you were removed from it.",
+		Message: sentence.ConversationNotArrived,
 	})
 }
 

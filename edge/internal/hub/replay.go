@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -208,7 +209,7 @@ func (s *Subscriber) replay() {
 		switch {
 		case s.positions[id] != p: // the end of the room was announced meanwhile
 		case page.IsDeleted:
-			s.announceEndLocked(id, endDeleted)
+			s.announceEndLocked(id, sentence.RoomDeleted)
 		case err == nil:
 			s.queueReplayedLocked(id, p, page.Events)
 		case s.Context.Err() == nil:

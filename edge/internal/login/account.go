@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -99,7 +100,7 @@ func (h *Handler) checkCredential(c *call, x credential) error {
 	if !x.hasPasskey() {
 		_, err := h.checkPassword(c, "proofs of "+c.login.User, x.Password, c.login)
 		if errors.Is(err, errWrongPassword) {
-			return refuse(wire.CodeForbidden, "password", "Incorrect password.")
+			return refuse(wire.CodeForbidden, "password", sentence.PasswordIncorrect)
 		}
 		return err
 	}
@@ -117,7 +118,7 @@ func (h *Handler) checkCredential(c *call, x credential) error {
 			return nil
 		}
 	}
-	return refuse(wire.CodeForbidden, "passkey", "This passkey doesn't belong to your account.")
+	return refuse(wire.CodeForbidden, "passkey", sentence.PasskeyNotYours)
 }
 
 // changePassword sets the password, and signs out the other devices.

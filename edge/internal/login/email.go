@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/notify"
@@ -67,7 +68,7 @@ func (h *Handler) changeEmail(c *call) (any, error) {
 	}
 
 	if a, err := mail.ParseAddress(address); err != nil || a.Address != address || len(address) > wire.MaxEmail {
-		return nil, refuse(wire.CodeBadRequest, "email", "Enter an email address, such as name@example.net.")
+		return nil, refuse(wire.CodeBadRequest, "email", sentence.AccountEmailInvalid)
 	}
 
 	c.status = http.StatusAccepted
@@ -86,8 +87,7 @@ func (h *Handler) mailConfirmation(c *call, address string) error {
 		return "Confirm your email address for Parley", text, err
 	})
 	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.Conflict {
-		return refuse(wire.CodeRateLimited, "email",
-			"Too many confirmation emails were sent today. Try again tomorrow.")
+		return refuse(wire.CodeRateLimited, "email", sentence.AccountEmailLimit)
 	}
 	return err
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/feature"
@@ -30,40 +31,31 @@ func refuse(code, field, message string) error {
 }
 
 var (
-	errOff = refuse(wire.CodeUnsupported, "",
-		"Built-in accounts are turned off. Ask your administrator to set auth.accounts.enabled.")
-	errNoMail = refuse(wire.CodeUnsupported, "",
-		"Email isn't set up on this server. Ask your administrator for help.")
-	errSignedOut = refuse(wire.CodeUnauthenticated, "", "Your session has ended. Sign in again.")
-	errUpgrading = refuse(wire.CodeUnsupported, "",
-		"Accounts aren't available until your administrator finishes upgrading all regions.")
-	errTryAgain = &refusal{
+	errOff       = refuse(wire.CodeUnsupported, "", sentence.AccountsOff)
+	errNoMail    = refuse(wire.CodeUnsupported, "", sentence.AccountEmailOff)
+	errSignedOut = refuse(wire.CodeUnauthenticated, "", sentence.SessionEnded)
+	errUpgrading = refuse(wire.CodeUnsupported, "", sentence.AccountsNeedUpgrade)
+	errTryAgain  = &refusal{
 		code:    wire.CodeUnavailable,
-		message: "Parley is temporarily unavailable. Try again in a moment.",
+		message: sentence.ServerUnavailable,
 		retry:   2 * time.Second,
 	}
 )
 
 // explanations has the refusal for each error of other packages. The first match wins.
 var explanations = []struct{ cause, refusal error }{
-	{accounts.ErrNameTaken, refuse(wire.CodeConflict, "user", "This username is taken. Choose another one.")},
-	{accounts.ErrBadName, refuse(wire.CodeBadRequest, "user", "This username isn't available. Choose another one.")},
-	{accounts.ErrReservedName, refuse(wire.CodeBadRequest, "user", "This username is reserved. Choose another one.")},
-	{accounts.ErrLinkReplaced, refuse(wire.CodeNotFound, "link",
-		"A newer link was sent, so this one no longer works. Use the latest link.")},
-	{accounts.ErrLinkInvalid, refuse(wire.CodeNotFound, "link",
-		"This link has expired or was already used. Ask for a new one.")},
-	{accounts.ErrHasAdministrator, refuse(wire.CodeNotFound, "link",
-		"This server already has an administrator. Ask them for an invite link.")},
-	{accounts.ErrDeactivated, refuse(wire.CodeForbidden, "",
-		"Your account is deactivated. Ask your administrator to reactivate it.")},
-	{accounts.ErrReadOnly, refuse(wire.CodeUnavailable, "",
-		"You can't change how you sign in while your home region is down. Try again later.")},
-	{accounts.ErrStale, refuse(wire.CodeConflict, "", "Your account was just changed on another device. Try again.")},
-	{accounts.ErrLastCredential, refuse(wire.CodeConflict, "",
-		"This is your only way to sign in. Add a passkey or password first.")},
-	{accounts.ErrTooMany, refuse(wire.CodeConflict, "passkey", "You have too many passkeys. Remove one first.")},
-	{accounts.ErrNotFound, refuse(wire.CodeNotFound, "", "This was already removed from your account.")},
+	{accounts.ErrNameTaken, refuse(wire.CodeConflict, "user", sentence.UsernameTaken)},
+	{accounts.ErrBadName, refuse(wire.CodeBadRequest, "user", sentence.UsernameUnavailable)},
+	{accounts.ErrReservedName, refuse(wire.CodeBadRequest, "user", sentence.UsernameReserved)},
+	{accounts.ErrLinkReplaced, refuse(wire.CodeNotFound, "link", sentence.LinkReplaced)},
+	{accounts.ErrLinkInvalid, refuse(wire.CodeNotFound, "link", sentence.LinkExpired)},
+	{accounts.ErrHasAdministrator, refuse(wire.CodeNotFound, "link", sentence.AdministratorExists)},
+	{accounts.ErrDeactivated, refuse(wire.CodeForbidden, "", sentence.OwnAccountDeactivated)},
+	{accounts.ErrReadOnly, refuse(wire.CodeUnavailable, "", sentence.CredentialsReadOnly)},
+	{accounts.ErrStale, refuse(wire.CodeConflict, "", sentence.AccountChangedElsewhere)},
+	{accounts.ErrLastCredential, refuse(wire.CodeConflict, "", sentence.LastCredential)},
+	{accounts.ErrTooMany, refuse(wire.CodeConflict, "passkey", sentence.PasskeyLimit)},
+	{accounts.ErrNotFound, refuse(wire.CodeNotFound, "", sentence.CredentialRemoved)},
 	{accounts.ErrNoAccount, errSignedOut},
 	{auth.ErrInvalid, errSignedOut},
 	{auth.ErrExpired, errSignedOut},
@@ -93,7 +85,7 @@ func (h *Handler) refusalFor(c *call, err error) (r *refusal) {
 	switch {
 	case !errors.As(err, &refused):
 		h.log.Error("request failed", "route", c.r.Pattern, "err", err)
-		return &refusal{code: wire.CodeInternal, message: "Something went wrong on the server. Try again."}
+		return &refusal{code: wire.CodeInternal, message: sentence.ServerError}
 	case refused.Code == state.Moved, refused.Code == state.BacklogFull:
 		return errTryAgain
 	case refused.Code == state.Unsupported:

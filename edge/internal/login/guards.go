@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -42,7 +43,7 @@ func (h *Handler) limited(serve action) action {
 func (h *Handler) builtIn(serve action) action {
 	return enabled(func(c *call) (_ any, err error) {
 		if !accounts.IsDeviceID(c.identity.TokenID) {
-			return nil, refuse(wire.CodeForbidden, "", "Your sign-in provider manages this account.")
+			return nil, refuse(wire.CodeForbidden, "", sentence.AccountManagedByProvider)
 		}
 		if c.login, err = h.region.Logins.Latest(c.ctx, c.identity.User); err != nil {
 			return nil, err
@@ -55,7 +56,7 @@ func (h *Handler) builtIn(serve action) action {
 func (h *Handler) confirmed(serve action) action {
 	return h.builtIn(func(c *call) (any, error) {
 		if c.cfg.Sealer.Open(proofPurpose(c), c.r.Header.Get(proofHeader), new(bool)) != nil {
-			return nil, refuse(wire.CodeForbidden, "proof", "Confirm your password or passkey to continue.")
+			return nil, refuse(wire.CodeForbidden, "proof", sentence.ProofNeeded)
 		}
 		return serve(c)
 	})

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/share"
 )
@@ -47,7 +48,7 @@ const (
 var errBusy = &refusal{
 	code:    wire.CodeUnavailable,
 	reason:  "busy",
-	message: "The server is busy. Try again in a moment.",
+	message: sentence.ServerBusy,
 	retry:   maxWait,
 }
 

@@ -7,14 +7,14 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
-var errInvitationEnded = refuse(wire.CodeNotFound, "link",
-	"This invite link has expired or was revoked. Ask for a new one.")
+var errInvitationEnded = refuse(wire.CodeNotFound, "link", sentence.InviteExpired)
 
 // invitation is an invitation to a room that has uses left.
 type invitation struct {
@@ -82,7 +82,7 @@ func (h *Handler) previewInvitation(c *call, token string) (*preview, error) {
 	case room.Settings.IsDeleted() || room.Settings.IsHidden() || !room.NeedsReplica:
 		return nil, errInvitationEnded
 	case room.Settings.IsArchived():
-		return nil, refuse(wire.CodeNotFound, "link", "This invite link is for a room that has been archived.")
+		return nil, refuse(wire.CodeNotFound, "link", sentence.InviteRoomArchived)
 	}
 
 	p := &preview{Kind: joinLink, Room: room.Name, Inviter: in.inviter, Newcomers: &in.admitsNewcomers}

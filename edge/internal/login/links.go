@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -20,8 +21,7 @@ const (
 	emailLink = "email"
 )
 
-var errBadLink = refuse(wire.CodeNotFound, "link",
-	"This link isn't valid. Check that you copied all of it, or ask for a new one.")
+var errBadLink = refuse(wire.CodeNotFound, "link", sentence.LinkInvalid)
 
 func parseLink(link string) (kind, secret string) {
 	kind, secret, _ = strings.Cut(request.TrimLink(link), "=")

@@ -7,6 +7,7 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -83,7 +84,7 @@ func (h *Handler) renamePasskey(c *call) (any, error) {
 
 	name := label(body.Name)
 	if name == "" {
-		return nil, refuse(wire.CodeBadRequest, "name", "Enter a name for this passkey.")
+		return nil, refuse(wire.CodeBadRequest, "name", sentence.PasskeyNameMissing)
 	}
 	return nil, h.region.Logins.RenamePasskey(c.ctx, c.login, passkeyID(c), name)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -58,7 +59,7 @@ func (h *Handler) register(c *call) (any, error) {
 	s, err := h.startSession(c, l, nil, body.sessionOptions)
 	if err != nil {
 		h.log.Info("cannot sign in a user", "user", l.User, "err", err)
-		return nil, refuse(wire.CodeUnavailable, "", "Your account was created. Sign in to continue.")
+		return nil, refuse(wire.CodeUnavailable, "", sentence.AccountCreated)
 	}
 
 	s.Conv = conv
@@ -76,13 +77,13 @@ func (h *Handler) explainClaim(ctx context.Context, name string, err error) erro
 		}
 	}
 	if errors.Is(err, shard.ErrNameReserved) {
-		return refuse(wire.CodeConflict, "user", "Someone else is signing up with this username. Choose another one.")
+		return refuse(wire.CodeConflict, "user", sentence.UsernameContested)
 	}
 	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 		h.log.Warn("cannot register an account", "user", name, "err", err)
 		return &refusal{
 			code:    wire.CodeUnavailable,
-			message: "Couldn't reserve your username because a region is unreachable. Try again in a few minutes.",
+			message: sentence.UsernameNotReserved,
 			retry:   errTryAgain.retry,
 		}
 	}
@@ -93,7 +94,7 @@ func (h *Handler) explainClaim(ctx context.Context, name string, err error) erro
 func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, in *invitation, err error) {
 	switch kind, secret := parseLink(link); {
 	case link == "" && !c.cfg.SignUp:
-		return r, nil, refuse(wire.CodeForbidden, "", "You need an invite link to create an account.")
+		return r, nil, refuse(wire.CodeForbidden, "", sentence.AccountNeedsInvite)
 	case link == "":
 		c.isCharged = true
 		return r, nil, nil
@@ -105,8 +106,7 @@ func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, 
 			return r, nil, err
 		}
 		if !in.admitsNewcomers {
-			return r, nil, refuse(wire.CodeForbidden, "link",
-				"This invite link is only for people who have an account. Ask your administrator for one.")
+			return r, nil, refuse(wire.CodeForbidden, "link", sentence.InviteNeedsAccount)
 		}
 
 		c.isCharged = c.cfg.SignUp // anyone can then get an invitation

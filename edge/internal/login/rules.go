@@ -1,13 +1,13 @@
 package login
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 )
 
 const (
@@ -26,8 +26,7 @@ var namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{1,31}$`)
 func newName(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if !namePattern.MatchString(text) {
-		return "", refuse(wire.CodeBadRequest, "user",
-			"Use 2 to 32 letters, numbers, periods, hyphens or underscores, starting with a letter or number.")
+		return "", refuse(wire.CodeBadRequest, "user", sentence.UsernameInvalid)
 	}
 	return strings.ToLower(text), nil
 }
@@ -39,14 +38,13 @@ func checkNewPassword(password string, context ...string) error {
 	switch {
 	case len(letters) < minPassword:
 		return refuse(wire.CodeBadRequest, "password",
-			fmt.Sprintf("Use at least %d characters. A few unrelated words work well.", minPassword))
+			sentence.PasswordTooShort(minPassword))
 	case len(letters) > maxPassword:
-		return refuse(wire.CodeBadRequest, "password", fmt.Sprintf("Use at most %d characters.", maxPassword))
+		return refuse(wire.CodeBadRequest, "password", sentence.PasswordTooLong(maxPassword))
 	}
 
 	if estimateGuesses(string(letters), append(context, "parley")) < minGuesses {
-		return refuse(wire.CodeBadRequest, "password",
-			"This password is too easy to guess. Avoid common passwords, patterns and your username.")
+		return refuse(wire.CodeBadRequest, "password", sentence.PasswordTooEasy)
 	}
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -20,8 +21,7 @@ import (
 // terminalCodeLife is how long a code may take from the browser to the terminal.
 const terminalCodeLife = 5 * time.Minute
 
-var errBadCode = refuse(wire.CodeBadRequest, "code",
-	"This code is incomplete or has expired. Copy all of it, or open the link again for a new one.")
+var errBadCode = refuse(wire.CodeBadRequest, "code", sentence.TerminalCodeInvalid)
 
 func terminalPurpose(challenge string) string { return "terminal with " + challenge }
 

@@ -1,7 +1,6 @@
 package login
 
 import (
-	"fmt"
 	"sync"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 )
 
 const (
@@ -123,9 +123,9 @@ func tooManyAttempts(wait time.Duration) error {
 	if wait == 0 {
 		return nil
 	}
-	when := "a minute"
+	message := sentence.TooManyAttempts
 	if wait > time.Minute {
-		when = fmt.Sprintf("%d minutes", int((wait+time.Minute-1)/time.Minute))
+		message = sentence.TooManyAttemptsMinutes(int((wait + time.Minute - 1) / time.Minute))
 	}
-	return &refusal{code: wire.CodeRateLimited, message: "Too many attempts. Try again in " + when + ".", retry: wait}
+	return &refusal{code: wire.CodeRateLimited, message: message, retry: wait}
 }

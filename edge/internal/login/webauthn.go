@@ -13,6 +13,7 @@ import (
 	"github.com/go-webauthn/webauthn/webauthn"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -22,10 +23,7 @@ import (
 // ceremonyLife is how long a user may take for a ceremony.
 const ceremonyLife = 10 * time.Minute
 
-const passkeyExpired = "The passkey request has expired. Try again." //nolint:gosec // a message
-
-var errWrongPasskey = refuse(wire.CodeUnauthenticated, "passkey",
-	"This passkey wasn't accepted. Try another passkey or your password.")
+var errWrongPasskey = refuse(wire.CodeUnauthenticated, "passkey", sentence.PasskeyRejected)
 
 // ceremonyStart is the response to the first request.
 type ceremonyStart struct {
@@ -52,13 +50,11 @@ func (h *Handler) relyingParty(c *call) (*webauthn.WebAuthn, error) {
 	page, err := url.Parse(origin)
 	switch {
 	case protocol.ValidateRPID(domain) != nil:
-		return nil, refuse(wire.CodeUnsupported, "passkey",
-			"Passkeys need a domain name. Ask your administrator to set auth.accounts.passkey_domain.")
+		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysNeedDomain)
 	case err != nil || !strings.HasSuffix("."+page.Hostname(), "."+domain):
-		return nil, refuse(wire.CodeUnsupported, "passkey", "Passkeys work only on "+domain+" and its subdomains.")
+		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysWrongDomain(domain))
 	case domain != "localhost" && !h.node.IsConfiguredOrigin(origin):
-		return nil, refuse(wire.CodeUnsupported, "passkey",
-			"Passkeys don't work at this address. Ask your administrator to add it to edge.origins.")
+		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysWrongOrigin)
 	}
 
 	timeout := webauthn.TimeoutConfig{Timeout: ceremonyLife}
@@ -103,7 +99,7 @@ func (h *Handler) newPasskey(c *call, user string, raw json.RawMessage) (*accoun
 	}
 	state, response, ok := openCeremony(c, creationPurpose(user), raw)
 	if !ok {
-		return nil, nil, refuse(wire.CodeBadRequest, "passkey", passkeyExpired)
+		return nil, nil, refuse(wire.CodeBadRequest, "passkey", sentence.PasskeyRequestExpired)
 	}
 
 	var created *webauthn.Credential
@@ -113,8 +109,7 @@ func (h *Handler) newPasskey(c *call, user string, raw json.RawMessage) (*accoun
 	}
 	if err != nil {
 		h.log.Info("passkey rejected", "user", user, "address", c.address(), "err", err)
-		return nil, nil, refuse(wire.CodeBadRequest, "passkey",
-			"This passkey couldn't be verified. Try again, or use another device.")
+		return nil, nil, refuse(wire.CodeBadRequest, "passkey", sentence.PasskeyUnverified)
 	}
 
 	data, err := json.Marshal(passkeyData{created.PublicKey, created.Flags.BackupEligible, created.Transport})
@@ -150,7 +145,7 @@ func (h *Handler) verifyPasskey(c *call, raw json.RawMessage) (*accounts.Login, 
 		return nil, nil, err
 	}
 
-	expired := refuse(wire.CodeUnauthenticated, "passkey", passkeyExpired)
+	expired := refuse(wire.CodeUnauthenticated, "passkey", sentence.PasskeyRequestExpired)
 	state, response, ok := openCeremony(c, h.assertionPurpose(), raw)
 	if !ok {
 		return nil, nil, expired

@@ -5,6 +5,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -20,7 +21,7 @@ var blockFrames = []declaration{
 // the hub hides their status from each other.
 func block(ctx context.Context, s *Session, f *wire.Block) (wire.ServerFrame, error) {
 	if f.Conv.IsGroup() { // a log without feature.Groups would accept it, and then refuse every member's messages
-		return nil, refusal(state.Forbidden, state.NoGroupBlocks)
+		return nil, refusalWith(state.Forbidden, sentence.GroupCannotBlock)
 	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: state.BlockUser})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -48,7 +49,7 @@ func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, 
 			return nil, refusal(state.Forbidden, "convs: you are not an owner of room %s", conv)
 		}
 		if conv.IsEncrypted() && f.Access == wire.AccessWrite { // it couldn't read the members' keys
-			return nil, refusal(state.Forbidden, "Webhooks can't post in an end-to-end encrypted room.")
+			return nil, refusalWith(state.Forbidden, sentence.WebhookInEncryptedRoom)
 		}
 	}
 
@@ -206,7 +207,7 @@ func renewBot(ctx context.Context, s *Session, f *wire.RenewBot) (wire.ServerFra
 	if isRevoked, err := s.Region.Accounts.IsBotRevoked(ctx, bot.GetUser(), earliest); err != nil {
 		return nil, err
 	} else if isRevoked {
-		return nil, refusal(state.Forbidden, "An administrator has revoked this bot. Delete it, and create a new one.")
+		return nil, refusalWith(state.Forbidden, sentence.BotRevoked)
 	}
 
 	// The pushes and digests that the former token has set up must not resume.

@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -59,13 +60,13 @@ func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Memb
 	i := slices.IndexFunc(parties, func(m event.Member) bool { return m.User != s.User })
 	switch {
 	case conv.IsGroup():
-		return nil, refusal(state.Forbidden, "Calls aren't available in groups.")
+		return nil, refusalWith(state.Forbidden, sentence.CallInGroup)
 	case view.Kind != event.ConvDM || i < 0:
-		return nil, refusal(state.Forbidden, "You can only call another person in a direct message.")
+		return nil, refusalWith(state.Forbidden, sentence.CallNotDirect)
 	case view.HasBlocked:
-		return nil, refusal(state.Forbidden, "You've blocked this user. Unblock them first.")
+		return nil, refusalWith(state.Forbidden, sentence.UserBlocked)
 	case view.IsBlocked:
-		return nil, refusal(state.Forbidden, "This call can't be connected.")
+		return nil, refusalWith(state.Forbidden, sentence.CallRejected)
 	}
 
 	account, err := s.Region.ShardOf(conv).Account(ctx, parties[i].User)
@@ -73,9 +74,9 @@ func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Memb
 	case err != nil:
 		return nil, err
 	case state.MayBeBot(parties[i].User) && !state.IsPerson(account):
-		return nil, refusal(state.Forbidden, "Bots can't take calls.")
+		return nil, refusalWith(state.Forbidden, sentence.CallToBot)
 	case state.IsDeactivated(account):
-		return nil, refusal(state.Forbidden, "The account of %s is deactivated.", parties[i].User)
+		return nil, refusalWith(state.Forbidden, sentence.UserDeactivated(parties[i].User))
 	}
 	return parties, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
@@ -35,7 +36,12 @@ func unavailableIn(re uint64, conv event.Conv, message string) *wire.Error {
 
 // refusal returns an error whose code and message the client receives.
 func refusal(code state.Code, format string, args ...any) error {
-	return &state.Refusal{Code: code, Message: fmt.Sprintf(format, args...)}
+	return refusalWith(code, fmt.Sprintf(format, args...))
+}
+
+// refusalWith returns a refusal whose message is complete, such as one from package sentence.
+func refusalWith(code state.Code, message string) error {
+	return &state.Refusal{Code: code, Message: message}
 }
 
 // temporaryRefusals are the refusals after which a client is to try again.
@@ -51,9 +57,8 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 	switch {
 	case errors.As(err, &unconfirmed):
 		s.Log.Info("request failed temporarily", "err", err)
-		e = unavailableIn(id, conv, fmt.Sprintf( // clients look for the name as typed, so it isn't escaped
-			`Can't look up "%s" while a region is unreachable. Check the username, or try again later.`,
-			unconfirmed.Name))
+		// Clients look for the name as typed, so it isn't escaped.
+		e = unavailableIn(id, conv, sentence.NameUnconfirmed(unconfirmed.Name))
 		e.Reason = wire.ReasonName
 	case errors.As(err, &refused) && !slices.Contains(temporaryRefusals, refused.Code):
 		e.Code = string(refused.Code)
@@ -63,7 +68,7 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 		e.Message = missing.Sentence()
 	case errors.Is(err, history.ErrOutOfReach), refused != nil && refused.Code == state.NotBackfilled:
 		s.Log.Info("request failed temporarily", "err", err)
-		e = unavailableIn(id, conv, "Older messages are temporarily unavailable.")
+		e = unavailableIn(id, conv, sentence.HistoryUnavailable)
 		e.Reason = wire.ReasonHistory
 	case errors.Is(err, shard.ErrUnsupported):
 		e.Code = wire.CodeUnsupported

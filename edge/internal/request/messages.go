@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -144,7 +145,7 @@ const forwardTimeout = 3 * time.Second
 // state.UnknownAuthor unless the user can read the original, and it has the same text and files.
 func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 	if f.Forward.Conv.IsEncrypted() {
-		return nil, "", refusal(state.Forbidden, "Encrypted messages can't be forwarded. Send a copy instead.")
+		return nil, "", refusalWith(state.Forbidden, sentence.ForwardEncrypted)
 	}
 
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)

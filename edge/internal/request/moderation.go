@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -51,7 +52,7 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 	case len(page.Events) == 0:
 		return nil, state.NoSuchMessage()
 	case page.Events[0].From == s.User:
-		return nil, refusal(state.Forbidden, "You can't report your own message.")
+		return nil, refusalWith(state.Forbidden, sentence.ReportOwnMessage)
 	}
 
 	x := &logpb.Report{
@@ -117,11 +118,11 @@ func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {
 	case err != nil:
 		return err
 	case v.ID.IsGroup():
-		return refusal(state.Forbidden, "You can't ban people from a group. Start a new one without them.")
+		return refusalWith(state.Forbidden, sentence.GroupCannotBan)
 	case v.Kind != event.ConvRoom:
-		return refusal(state.Forbidden, "You can't ban people from a direct message. Block them instead.")
+		return refusalWith(state.Forbidden, sentence.DirectCannotBan)
 	case v.Role != event.RoleOwner:
-		return refusal(state.Forbidden, "Only room owners can manage bans.")
+		return refusalWith(state.Forbidden, sentence.OnlyOwnersBan)
 	}
 	return nil
 }

@@ -5,10 +5,12 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/internal/text/fold"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -52,8 +54,7 @@ func (r *nameResolver) resolve(ctx context.Context, name string) (string, error)
 		return "", err
 	case len(users) > 1:
 		slices.Sort(users)
-		return "", refusal(state.BadRequest, "More than one person is named %q. Enter a username, such as %s or %s.",
-			name, users[0], users[1])
+		return "", refusalWith(state.BadRequest, sentence.NameAmbiguous(escaped(name), users[0], users[1]))
 	}
 	return users[0], nil
 }
@@ -155,8 +156,7 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 
 	r.lookups++
 	if r.lookups > maxDirectoryLookups {
-		return nil, refusal(state.BadRequest,
-			"More than %d of these names aren't exact usernames. Enter fewer at a time.", maxDirectoryLookups)
+		return nil, refusalWith(state.BadRequest, sentence.NameLookupLimit(maxDirectoryLookups))
 	}
 
 	found, _, err := r.Region.Directory.FindProfiles(ctx, name, maxCandidates)
@@ -198,7 +198,7 @@ func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNa
 		case user == "" && event.CheckUser(name) == nil:
 			return nil, refusal(state.NotFound, "user %s is not registered", name)
 		case user == "":
-			return nil, refusal(state.NotFound, "Couldn't find %q. Check the spelling, or enter a username.", name)
+			return nil, refusalWith(state.NotFound, sentence.NameNotFound(escaped(name)))
 		case !slices.Contains(users, user):
 			users = append(users, user)
 		}
@@ -266,7 +266,13 @@ func (s *Session) checkActive(ctx context.Context, members []event.Member) error
 
 	profiles, _ := s.Region.Directory.Profiles(ctx, users)
 	if i := slices.IndexFunc(profiles, (*logpb.Profile).GetIsDeactivated); i >= 0 {
-		return refusal(state.Forbidden, "The account of %s is deactivated.", profiles[i].GetUser())
+		return refusalWith(state.Forbidden, sentence.UserDeactivated(profiles[i].GetUser()))
 	}
 	return nil
+}
+
+// escaped returns a name for a sentence that has it in quotes, with escapes for quotes and invisible characters.
+func escaped(name string) string {
+	quoted := strconv.Quote(name)
+	return quoted[1 : len(quoted)-1]
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/lookalike"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -49,7 +50,7 @@ const (
 // setProfile changes the user's own profile. Fields that are missing keep their value.
 func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.ServerFrame, error) {
 	if s.User == accounts.Team { // someone who had this name before it was reserved
-		return nil, refusal(state.Forbidden, "This account can't have a profile.")
+		return nil, refusalWith(state.Forbidden, sentence.ProfileNotAllowed)
 	}
 
 	old, err := s.Region.Directory.Profile(ctx, s.User)
@@ -67,7 +68,7 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 			return nil, refusal(state.BadRequest, "name: must not contain control characters")
 		}
 		if lookalike.IsInvisible(x.GetName()) {
-			return nil, refusal(state.BadRequest, "This name is invisible. Enter a name that people can read.")
+			return nil, refusalWith(state.BadRequest, sentence.ProfileNameInvisible)
 		}
 	}
 	if f.Picture != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -74,7 +75,7 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	case err != nil:
 		return nil, err
 	case view.Role != event.RoleOwner:
-		return nil, refusal(state.Forbidden, "Only room owners can revoke webhooks and bots.")
+		return nil, refusalWith(state.Forbidden, sentence.OnlyOwnersRevokeBots)
 	case !state.MayBeBot(f.User):
 		return nil, refusal(state.BadRequest, "user: %s: want a bot's username, such as alice:monitor", f.User)
 	}
@@ -90,7 +91,7 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	case !isLive(bot) || !tokens.BotScope(bot).HasConv(f.Conv):
 		return nil, refusal(state.NotFound, "user: bot %s not found in room %s", f.User, f.Conv)
 	case !isLimitedTo(bot, f.Conv):
-		return nil, refusal(state.Conflict, "This bot also works in other rooms. Remove it from this room instead.")
+		return nil, refusalWith(state.Conflict, sentence.BotInOtherRooms)
 	}
 
 	// The removal comes before the deletion, so that the room shows who removed the bot, and a request that fails

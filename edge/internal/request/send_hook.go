@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendhook"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -132,7 +133,7 @@ func (s *Session) startHooked(hook *sendhook.Hook, m *hookedSend) {
 		case s.Context.Err() != nil:
 		case errors.Is(err, errHookFailed), err == nil && mustRepeat:
 			s.Latency.Failed(slo.Send, m.receivedAt)
-			s.Queue.Send(unavailableIn(m.frame.ID, m.frame.Conv, "This message couldn't be checked. Try again."))
+			s.Queue.Send(unavailableIn(m.frame.ID, m.frame.Conv, sentence.MessageNotChecked))
 		case err != nil:
 			s.Queue.Send(refuseMessage(s, m.frame, m.receivedAt, err))
 		default:

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -61,7 +62,7 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 		return nil, err
 	}
 	if len(views) == 0 {
-		return nil, refusal(state.NotFound, "Message %s doesn't exist in this conversation.", f.Root)
+		return nil, refusalWith(state.NotFound, sentence.MessageNotFound(f.Root))
 	}
 
 	isPartial := s.addOlderReplies(ctx, views)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -48,7 +49,7 @@ func (s *Session) Welcome(
 		Rank:        rank,
 		NotFound: func(conv event.Conv) *wire.Error {
 			if leftAtHome[conv] {
-				return unavailableIn(0, conv, notOnStandby)
+				return unavailableIn(0, conv, sentence.ZoneHomeDown)
 			}
 			message := "cursors: conversation " + conv.String() + " doesn't exist, or you aren't a member of it"
 			return &wire.Error{Conv: conv, Code: wire.CodeNotFound, Message: message}

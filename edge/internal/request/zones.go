@@ -2,21 +2,18 @@ package request
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // zoneTimeout bounds how long the search for the zone of a room may delay a session's frames.
 const zoneTimeout = 5 * time.Second
-
-// notOnStandby says why a pinned room is missing during a failover. The standby does not even know its zone.
-const notOnStandby = "This room is unavailable while your home region is down, because it's stored only in its zone."
 
 // refusePinned returns the response to a request about a pinned room that this region cannot serve now, or nil. A
 // standby outside the zone does not have the room. A region that no longer holds the zone serves the room read-only.
@@ -37,12 +34,10 @@ func refusePinned(ctx context.Context, s *Session, id uint64, q request) *wire.E
 			return s.errorFrame(id, q.conv, err)
 		}
 		if onStandby {
-			return unavailableIn(id, q.conv, notOnStandby)
+			return unavailableIn(id, q.conv, sentence.ZoneHomeDown)
 		}
 	case q.Access != policy.Readers && q.name != wire.TypeRemove && !s.Region.Zones.Holds(zone):
-		return unavailableIn(id, q.conv, fmt.Sprintf(
-			"This room is read-only for now, because your region no longer stores rooms of the %s zone.",
-			zone.GetName()))
+		return unavailableIn(id, q.conv, sentence.ZoneReadOnly(zone.GetName()))
 	}
 	return nil
 }
@@ -66,10 +61,7 @@ func checkForwardInZone(ctx context.Context, s *Session, from, to event.Conv) er
 
 	isOutside := func(region string) bool { return !source.Allows(region) }
 	if target == nil || slices.ContainsFunc(target.GetRegions(), isOutside) {
-		return &state.Refusal{Code: state.Forbidden, Message: fmt.Sprintf(
-			"This message is stored only in the %s zone. "+
-				"You can forward it only to rooms that stay within the same regions.",
-			source.GetName())}
+		return &state.Refusal{Code: state.Forbidden, Message: sentence.ZoneCannotForward(source.GetName())}
 	}
 	return nil
 }

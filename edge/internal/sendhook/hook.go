@@ -15,6 +15,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/webhook"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -26,10 +27,6 @@ const (
 	maxResponseBytes = 1 << 20
 	// maxReasonRunes is how much of a rejection's message the user gets.
 	maxReasonRunes = 500
-	// defaultReason is for a rejection without a message.
-	defaultReason = "This message can't be sent."
-	// tooLargeReason is for a request that the hook finds too large.
-	tooLargeReason = "This message is too long to be checked. Shorten it and try again."
 	// idleConnections is how many connections to the hook are kept for later requests.
 	idleConnections = 256
 )
@@ -160,7 +157,7 @@ func readVerdict(response *http.Response) (rejection string, err error) {
 	case http.StatusNoContent:
 		return "", nil
 	case http.StatusRequestEntityTooLarge: // as a failure, it would let a sender pad a message to avoid the check
-		return tooLargeReason, nil
+		return sentence.MessageTooLongToCheck, nil
 	default:
 		return "", responseError(fmt.Sprintf("status %d: want 200 or 204", response.StatusCode))
 	}
@@ -181,7 +178,7 @@ func readVerdict(response *http.Response) (rejection string, err error) {
 		return "", nil
 	}
 	message, _ := verdict.Message.(string)
-	return cmp.Or(asSentence(message), defaultReason), nil
+	return cmp.Or(asSentence(message), sentence.MessageRejected), nil
 }
 
 // asSentence returns a text as one line of at most maxReasonRunes, without control characters.

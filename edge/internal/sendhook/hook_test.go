@@ -17,6 +17,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/storage"
@@ -94,10 +95,10 @@ func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
 	}{
 		{status: 200, body: `{"accept":true,"text":"rewritten"}`},
 		{status: 200, body: `{"accept":false,"message":"No phone\nnumbers.\u001b"}`, rejection: "No phone numbers."},
-		{status: 200, body: `{"accept":false}`, rejection: defaultReason},
-		{status: 200, body: `{"accept":false,"message":7}`, rejection: defaultReason},
+		{status: 200, body: `{"accept":false}`, rejection: sentence.MessageRejected},
+		{status: 200, body: `{"accept":false,"message":7}`, rejection: sentence.MessageRejected},
 		{status: 200, body: `{"accept":false,"message":"` + long + `"}`, rejection: long[:2*499] + "…"},
-		{status: 413, body: `<h1>Too Large</h1>`, rejection: tooLargeReason},
+		{status: 413, body: `<h1>Too Large</h1>`, rejection: sentence.MessageTooLongToCheck},
 		{status: 200, body: `{}`, failure: "invalid response"},
 		{status: 200, body: `<h1>Welcome</h1>`, failure: "invalid response"},
 		{status: 302, failure: "status 302"},
@@ -164,7 +165,7 @@ func TestManualStatesTheLargestRequest(t *testing.T) {
 }
 
 func TestResponseCountsEvenIfTheHookClosesWithoutReading(t *testing.T) {
-	for response, want := range map[string]string{"HTTP/1.0 413 Too Large\r\n\r\n": tooLargeReason, "": ""} {
+	for response, want := range map[string]string{"HTTP/1.0 413 Too Large\r\n\r\n": sentence.MessageTooLongToCheck, "": ""} {
 		hook := newHook(t, func(w http.ResponseWriter, _ *http.Request) {
 			conn, _, _ := http.NewResponseController(w).Hijack()
 			_, _ = io.WriteString(conn, response)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/text/sentence"
 )
 
 const (
@@ -25,7 +26,7 @@ func (ex *Exporter) Send(w http.ResponseWriter, r *http.Request, req Request, to
 			slots = ex.administratorsExports
 		}
 		if slots.TryAcquire(to.User) != nil {
-			return problem.Errorf(wire.CodeRateLimited, "Another export is running. Try again when it has finished.")
+			return problem.Errorf(wire.CodeRateLimited, "%s", sentence.ExportRunning)
 		}
 		defer slots.Release(to.User)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -82,7 +83,7 @@ func (r Reader) RevocationInForce(x *logpb.Revocation) (*logpb.Revocation, error
 }
 
 func refuseDeactivated(user string) Result {
-	return refuse(Forbidden, "The account of %s is deactivated.", user)
+	return refuseWith(Forbidden, sentence.UserDeactivated(user))
 }
 
 func (t *txn) checkAccount(a *logpb.Account) error {

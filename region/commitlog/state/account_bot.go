@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -121,13 +122,13 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 	ts := max(t.now, old.GetTs()+1)
 	switch {
 	case len(b.GetHash()) == 0 && !exists:
-		return refuse(NotFound, "You don't have a bot with this name."), nil
+		return refuseWith(NotFound, sentence.BotNotFound), nil
 	case len(b.GetHash()) == 0:
 		return Result{}, t.addBot(&logpb.Bot{User: b.GetUser(), Hash: old.GetHash(), Removed: true, Ts: ts})
 	case IsDeactivated(creator):
 		return refuseDeactivated(creator.GetUser()), nil
 	case exists:
-		return refuse(Conflict, "You already have a bot with this name. Remove it first, or choose another name."), nil
+		return refuseWith(Conflict, sentence.BotNameTaken), nil
 	case !mayCreate:
 		return Result{Refusal: RefuseBotsOf(creator.GetUser())}, nil
 	}
@@ -183,9 +184,9 @@ func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *Refusal) {
 	i := slices.IndexFunc(all, func(b *logpb.Bot) bool { return b.GetUser() == user && !b.GetRemoved() })
 	switch {
 	case i < 0:
-		return nil, refuse(NotFound, "You don't have a bot with this name.").Refusal
+		return nil, refuseWith(NotFound, sentence.BotNotFound).Refusal
 	case !all[i].GetSuspended():
-		return nil, refuse(Conflict, "This bot isn't suspended, so it doesn't need a new token.").Refusal
+		return nil, refuseWith(Conflict, sentence.BotNotSuspended).Refusal
 	}
 	return all[i], nil
 }
@@ -193,7 +194,7 @@ func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *Refusal) {
 // CheckBotLimit returns a refusal if a user has reached the limit on bots. all is the result of Bots for that user.
 func CheckBotLimit(all []*logpb.Bot) *Refusal {
 	if n := len(slices.DeleteFunc(slices.Clone(all), (*logpb.Bot).GetRemoved)); n >= maxBots {
-		return refuse(Conflict, "You can have up to %d bots. Remove one first.", maxBots).Refusal
+		return refuseWith(Conflict, sentence.BotLimit(maxBots)).Refusal
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -63,8 +64,7 @@ func (r Reader) MayCreateBots(user string) (bool, error) {
 
 // RefuseBotsOf returns the refusal for a user for whom MayCreateBots is false.
 func RefuseBotsOf(user string) *Refusal {
-	return refuse(Forbidden, "You can't create bots, because other people's usernames start with %q. "+
-		"Create the bot from another account.", BotUser(user, "")).Refusal
+	return refuseWith(Forbidden, sentence.BotPrefixTaken(BotUser(user, ""))).Refusal
 }
 
 // mergePersonhood merges what the received account says about a person into a, and notices if a bot has the name too.

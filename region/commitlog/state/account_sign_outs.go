@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -93,8 +94,7 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 			f.Approvers = approvalChain(approver)
 		}
 		if len(f.GetApprovers()) > maxApprovers {
-			return refuse(BadRequest, "This device can't approve another one. "+
-				"Use a device on which you signed in with your password or passkey."), nil
+			return refuseWith(BadRequest, sentence.DeviceCannotApprove), nil
 		}
 	}
 	return Result{}, nil

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -159,7 +160,7 @@ func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	case err != nil || isRepeated:
 		return Result{Dup: isRepeated}, err
 	case count >= maxOpenReports:
-		return refuse(Conflict, "You have too many open reports. Wait until an administrator has reviewed them."), nil
+		return refuseWith(Conflict, sentence.ReportLimit), nil
 	}
 
 	if hasReportedText(x) {
@@ -185,7 +186,7 @@ func (c *conversation) mayHaveMessage(id event.ID, stored *event.Event) bool {
 
 // NoSuchMessage is the refusal for a message that cannot be reported or deleted.
 func NoSuchMessage() *Refusal {
-	return refuse(NotFound, "This message doesn't exist, or it was deleted.").Refusal
+	return refuseWith(NotFound, sentence.ReportMessageGone).Refusal
 }
 
 // resolveReports closes the open reports of a message. Result.Progress is the number of reports closed, if more may

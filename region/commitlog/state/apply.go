@@ -66,8 +66,8 @@ const (
 // Refusal is the error for a request or batch that was not accepted.
 type Refusal struct {
 	Code Code
-	// Message is a sentence if a chat user can cause the refusal, and otherwise names the field. No command depends on
-	// it, so voters of different versions may word it differently.
+	// Message is from package sentence if a chat user can cause the refusal, and otherwise names the field. No command
+	// depends on it, so voters of different versions may word it differently.
 	Message string
 	// With MissingEvents, Have is the log's current cursor in Conv, and Want is the cursor that it must reach first.
 	// UnknownConversation is set if the log does not have the conversation at all.
@@ -81,7 +81,12 @@ type Refusal struct {
 func (r *Refusal) Error() string { return string(r.Code) + ": " + r.Message }
 
 func refuse(code Code, format string, args ...any) Result {
-	return Result{Refusal: &Refusal{Code: code, Message: fmt.Sprintf(format, args...)}}
+	return refuseWith(code, fmt.Sprintf(format, args...))
+}
+
+// refuseWith returns a refusal whose message is complete, such as one from package sentence.
+func refuseWith(code Code, message string) Result {
+	return Result{Refusal: &Refusal{Code: code, Message: message}}
 }
 
 // Apply applies entries in the order of the log, in a single write. It returns the results of each entry, in the

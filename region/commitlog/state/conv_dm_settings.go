@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -43,7 +44,7 @@ func (t *txn) shareBlocks(c *conversation) error {
 func (t *txn) createDirect(c *conversation, by string, members []event.Member) (Result, error) {
 	hasBlocked, isBlocked, err := t.blocksBetween(c.id, by)
 	if err != nil || isBlocked {
-		return refuse(Forbidden, "This conversation can't be started."), err
+		return refuseWith(Forbidden, sentence.ConversationCannotStart), err
 	}
 
 	r, err := t.changeMembers(c, by, event.KindJoin, members)
@@ -59,7 +60,7 @@ func (t *txn) createDirect(c *conversation, by string, members []event.Member) (
 // changeDirect is changeDMSettings, and blocks or unblocks in the other conversation of the two users as well.
 func (t *txn) changeDirect(c *conversation, user, kind string) (Result, error) {
 	if t.isGroup(c.id) && (kind == BlockUser || kind == UnblockUser) {
-		return refuse(Forbidden, NoGroupBlocks), nil
+		return refuseWith(Forbidden, sentence.GroupCannotBlock), nil
 	}
 
 	other, err := t.otherDirect(c)
@@ -210,9 +211,9 @@ func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
 	case err != nil:
 		return nil, err
 	case hasBlocked:
-		return refuse(Forbidden, "You've blocked this user. Unblock them first.").Refusal, nil
+		return refuseWith(Forbidden, sentence.UserBlocked).Refusal, nil
 	case isBlocked:
-		return refuse(Forbidden, "This message can't be sent.").Refusal, nil
+		return refuseWith(Forbidden, sentence.MessageRejected).Refusal, nil
 	}
 	return nil, nil
 }

@@ -11,9 +11,6 @@ import (
 // blocks. A region at an earlier version treats its replica like any other direct conversation, so it stores the same
 // events and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
 
-// NoGroupBlocks is the reason why a block is refused in a group.
-const NoGroupBlocks = "You can't block a group. Mute or hide it instead."
-
 // isGroup reports whether the rules of groups apply to a conversation.
 func (t *txn) isGroup(id event.Conv) bool { return t.version >= VersionGroups && id.IsGroup() }
 
@@ -29,11 +26,10 @@ func (t *txn) checkGroup(id event.Conv, kind string, members []*logpb.Member) er
 	return err
 }
 
-// refuseDirect refuses an action that only rooms allow. The %s in format is replaced with the users' term for this kind
-// of conversation.
-func (c *conversation) refuseDirect(format string) Result {
+// refuseDirect refuses an action that only rooms allow. It takes the sentences for a group and for a direct message.
+func (c *conversation) refuseDirect(inGroup, inDirect string) Result {
 	if c.id.IsGroup() {
-		return refuse(Forbidden, format, "group")
+		return refuseWith(Forbidden, inGroup)
 	}
-	return refuse(Forbidden, format, "direct message")
+	return refuseWith(Forbidden, inDirect)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -25,7 +26,7 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 		return refuseNotMember(id), nil
 	}
 	if c.kind != event.ConvRoom {
-		return c.refuseDirect("You can't add people to a %s. Create a room instead."), nil
+		return c.refuseDirect(sentence.GroupCannotAdd, sentence.DirectCannotAdd), nil
 	}
 
 	var added []event.Member
@@ -38,7 +39,7 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 		if isReturn, err := t.isReturnByOwnBot(membership, m.GetBy()); err != nil {
 			return Result{}, err
 		} else if isReturn {
-			return refuse(Forbidden, "A bot can't add its creator back to a room."), nil
+			return refuseWith(Forbidden, sentence.BotCannotAddCreator), nil
 		}
 		if membership == nil || membership.GetLeft() {
 			member.Role = event.RoleMember
@@ -88,7 +89,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 		if t.version >= versionDMSettings && len(users) == 1 && users[0].GetUser() == m.GetBy() {
 			return t.changeDMSettings(c, m.GetBy(), LeaveDM)
 		}
-		return c.refuseDirect("You can't remove people from a %s."), nil
+		return c.refuseDirect(sentence.GroupCannotRemove, sentence.DirectCannotRemove), nil
 	}
 
 	mustRecord, err := t.mustRecord(c)
@@ -98,14 +99,14 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	var removed []event.Member
 	for _, member := range uniqueMembers(m.GetMembers()) {
 		if isAllowed, err := t.mayRemove(c, actor, member.User); err != nil || !isAllowed {
-			return refuse(Forbidden, "Only room owners can remove %s.", member.User), err
+			return refuseWith(Forbidden, sentence.OnlyOwnersRemove(member.User)), err
 		}
 		membership, err := t.membership(c, member.User)
 		if err != nil {
 			return Result{}, err
 		}
 		if membership == nil {
-			return refuse(NotFound, "%s has never been in this room.", member.User), nil
+			return refuseWith(NotFound, sentence.UserNeverMember(member.User)), nil
 		}
 		if !membership.GetLeft() || mustRecord {
 			removed = append(removed, logpb.ToMembers([]*logpb.Member{membership.GetMember()})...)

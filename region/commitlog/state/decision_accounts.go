@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -61,7 +62,7 @@ func countDeactivations(a *logpb.Account) (n uint32) {
 // and at is in Unix milliseconds. It returns a Refusal if the account has too many decisions.
 func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, changes ...*logpb.RightChange) error {
 	if basis.GetRank() == logpb.Basis_ADMINISTRATOR && !hasRoomFor(a, &logpb.Decision{Changes: changes}) {
-		return refuse(Conflict, "This account has been changed too often. Ask an operator.").Refusal
+		return refuseWith(Conflict, sentence.AccountChangedTooOften).Refusal
 	}
 
 	seq := uint64(max(at, 2))

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -35,8 +36,7 @@ func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
 	// A file without a size is missing, which has its own refusal.
 	isPlainFile := func(f event.File) bool { return f.Size > 0 && f.Type != event.CiphertextType }
 	if isPlain || slices.ContainsFunc(e.Files, isPlainFile) {
-		return refuse(Forbidden, "This conversation is end-to-end encrypted, and this message isn't. "+
-			"Send it from an app that supports encryption.").Refusal
+		return refuseWith(Forbidden, sentence.MessageNotEncrypted).Refusal
 	}
 	return nil
 }
@@ -47,5 +47,5 @@ func (t *txn) checkMemberLimit(c *conversation, joining int) *Refusal {
 	if !t.isEncrypted(c) || c.memberCount()+joining <= event.MaxEncryptedMembers {
 		return nil
 	}
-	return refuse(TooLarge, "An encrypted room can have at most %d members.", event.MaxEncryptedMembers).Refusal
+	return refuseWith(TooLarge, sentence.EncryptedRoomFull(event.MaxEncryptedMembers)).Refusal
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -28,7 +29,7 @@ func (t *txn) filesOf(x *logpb.Event) []event.File {
 func refuseMissingFiles(files []event.File) *Refusal {
 	for i := range files {
 		if files[i].Name == "" {
-			return refuse(NotFound, "File %s is no longer available. Upload it again.", files[i].ID).Refusal
+			return refuseWith(NotFound, sentence.FileUploadGone(files[i].ID)).Refusal
 		}
 	}
 	return nil

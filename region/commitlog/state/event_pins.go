@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -52,7 +53,7 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 		return Result{}, nil
 	case isPinned:
 		if isBlocked, err := t.isBlocked(c, m.GetBy()); err != nil || isBlocked {
-			return refuse(Forbidden, "This message can't be unpinned."), err
+			return refuseWith(Forbidden, sentence.UnpinRejected), err
 		}
 		return t.unpin(c, m.GetBy(), id)
 	}
@@ -65,11 +66,11 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 	case err != nil:
 		return Result{}, err
 	case target == nil && c.historyStart.Get(id.Origin) < id.Seq:
-		return refuse(NotFound, "Message %s doesn't exist in this conversation.", id), nil
+		return refuseWith(NotFound, sentence.MessageNotFound(id)), nil
 	case isDeleted, target != nil && target.Kind != event.KindMessage:
-		return refuse(NotFound, "Only messages that haven't been deleted can be pinned."), nil
+		return refuseWith(NotFound, sentence.PinDeleted), nil
 	case len(pinned) >= maxPins:
-		return refuse(Conflict, "You can pin up to %d messages in a conversation. Unpin one first.", maxPins), nil
+		return refuseWith(Conflict, sentence.PinLimit(maxPins)), nil
 	}
 
 	return t.writeServerEvent(c, &event.Event{From: m.GetBy(), Kind: event.KindPin, Text: id.String()})

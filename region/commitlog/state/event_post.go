@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -80,7 +81,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		return Result{Refusal: refusal}, err
 	}
 	if e.Forwarded == UnknownAuthor {
-		return refuse(NotFound, "This message can't be forwarded. It may have been edited or deleted."), nil
+		return refuseWith(NotFound, sentence.ForwardChanged), nil
 	}
 	if refusal := refuseMissingFiles(e.Files); refusal != nil {
 		return Result{Refusal: refusal}, nil
@@ -112,7 +113,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 func NotMember(conv event.Conv) *Refusal { return refuseNotMember(conv).Refusal }
 
 func refuseNotMember(conv event.Conv) Result {
-	return refuse(NotFound, "Conversation %s doesn't exist, or you aren't a member of it.", conv)
+	return refuseWith(NotFound, sentence.ConversationNotFound(conv))
 }
 
 // memberOf returns a conversation, and the user as its member with the current role. Both are nil if the user is not a
@@ -161,10 +162,10 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 		return nil, err
 	}
 	if target == nil && c.historyStart.Get(e.Ref.Origin) < e.Ref.Seq {
-		return refuse(NotFound, "Message %s doesn't exist in this conversation.", e.Ref).Refusal, nil
+		return refuseWith(NotFound, sentence.MessageNotFound(e.Ref)).Refusal, nil
 	}
 	if target != nil && t.isRoomChange(target) && (e.Kind == event.KindEdit || e.Kind == event.KindDelete) {
-		return refuse(Forbidden, "Room changes can't be edited or deleted.").Refusal, nil
+		return refuseWith(Forbidden, sentence.EditRoomChange).Refusal, nil
 	}
 
 	// Without a target, the event is below the history start. If a user of this region may have written such an event,
@@ -176,20 +177,19 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 	case needsAuthor && mayBeAuthor:
 		return refuse(NotBackfilled, "message %s is still being copied to this region", e.Ref).Refusal, nil
 	case e.Kind == event.KindEdit && !isAuthor:
-		return refuse(Forbidden, "You can only edit your own messages.").Refusal, nil
+		return refuseWith(Forbidden, sentence.EditNotYours).Refusal, nil
 	case e.Kind == event.KindEdit && t.isCall(target):
-		return refuse(Forbidden, "Calls can't be edited.").Refusal, nil
+		return refuseWith(Forbidden, sentence.EditCall).Refusal, nil
 	case e.Kind == event.KindEdit && target.Forwarded != "":
-		return refuse(Forbidden, "This message was forwarded from %s, so you can't edit it.",
-			target.Forwarded).Refusal, nil
+		return refuseWith(Forbidden, sentence.EditForwarded(target.Forwarded)).Refusal, nil
 	case e.Kind == event.KindEdit && target.Kind == event.KindEdit:
 		// Deleting the message would not delete an edit of an edit.
 		return refuse(BadRequest, "ref: %s is itself an edit: want the original event, %s",
 			e.Ref, target.Ref).Refusal, nil
 	case needsAuthor && !isAuthor:
-		return refuse(Forbidden, "Only the author or a room owner can delete this message.").Refusal, nil
+		return refuseWith(Forbidden, sentence.DeleteNotYours).Refusal, nil
 	case e.Kind == event.KindDelete && target != nil && target.ServerMade():
-		return refuse(Forbidden, "Join and leave notices can't be deleted.").Refusal, nil
+		return refuseWith(Forbidden, sentence.DeleteNotice).Refusal, nil
 	}
 	return nil, nil
 }

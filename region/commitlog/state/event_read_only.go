@@ -1,6 +1,9 @@
 package state
 
-import "github.com/parley-chat/parley/region/event"
+import (
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/region/event"
+)
 
 // A member who can't post, because of a block or a room's settings, can still delete, and can react in an announcement
 // room. These checks keep such events from serving as messages. Only the region that accepts an event runs them.
@@ -19,7 +22,7 @@ func (t *txn) checkReadOnlyDeletion(e *event.Event, cannotPost *Refusal) (*Refus
 	if err != nil || !deletesNothing {
 		return nil, err
 	}
-	return refuse(Forbidden, "This message has already been deleted.").Refusal, nil
+	return refuseWith(Forbidden, sentence.MessageAlreadyDeleted).Refusal, nil
 }
 
 // deletesNothing reports whether a deletion's target is already deleted, or is itself an empty deletion.
@@ -41,7 +44,7 @@ func (t *txn) deletesNothing(e *event.Event) (bool, error) {
 func (t *txn) checkReadOnlyReaction(c *conversation, e *event.Event) *Refusal {
 	hasPlainData := len(e.Data) > 0 && !t.isEncrypted(c)
 	if len(e.Text) > maxReadOnlyReaction || hasPlainData || len(e.Mentions) > 0 || e.Forwarded != "" {
-		return refuse(Forbidden, "Only owners can post in this room. You can react with an emoji.").Refusal
+		return refuseWith(Forbidden, sentence.OnlyOwnersPostButReact).Refusal
 	}
 	return nil
 }

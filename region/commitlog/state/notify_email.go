@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -25,18 +26,18 @@ func confirmEmail(x *logpb.NotificationSettings, code string, now int64) Result 
 	sent := x.GetEmailCode()
 	switch {
 	case x.GetEmail() == "":
-		return refuse(BadRequest, "Enter your email address first.")
+		return refuseWith(BadRequest, sentence.EmailMissing)
 	case sent == nil:
 		return Result{}
 	case sent.GetExpires() <= now || sent.GetFailures() >= maxCodeFailures:
-		return refuse(BadRequest, "This code has expired. Request a new one.")
+		return refuseWith(BadRequest, sentence.EmailCodeExpired)
 	case sent.GetCode() != code:
 		x.EmailCode = &logpb.EmailCode{
 			Code:     sent.GetCode(),
 			Expires:  sent.GetExpires(),
 			Failures: sent.GetFailures() + 1,
 		}
-		return refuse(BadRequest, "This code is incorrect. Enter the code from the latest email.")
+		return refuseWith(BadRequest, sentence.EmailCodeIncorrect)
 	}
 
 	x.EmailCode = nil
@@ -60,8 +61,7 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 		return Result{}, err
 	}
 	if count.GetCount() >= x.GetLimit() {
-		return refuse(Conflict, "%d codes were sent today, which is the limit. Try again tomorrow.",
-			count.GetCount()), nil
+		return refuseWith(Conflict, sentence.EmailCodeLimit(count.GetCount())), nil
 	}
 	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() + 1})
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -227,9 +228,7 @@ func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.
 
 		if list := lists[x.GetLevel()]; list != nil {
 			if convsWithLevel >= maxConvsWithSetting {
-				return refuse(Conflict,
-					"You can customize notifications for up to %d conversations. Change your default setting instead.",
-					maxConvsWithSetting).Refusal
+				return refuseWith(Conflict, sentence.NotifyLevelLimit(maxConvsWithSetting)).Refusal
 			}
 			setListed(list, conv, true)
 		}
@@ -246,9 +245,7 @@ func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.
 		isLimited := *change.on || t.version < versionFields // a merge may have exceeded the limit
 		setListed(change.list, conv, *change.on)
 		if isLimited && len(*change.list)/len(conv) > maxConvsWithSetting {
-			return refuse(Conflict,
-				"You can apply this setting to up to %d conversations. Remove it from another one first.",
-				maxConvsWithSetting).Refusal
+			return refuseWith(Conflict, sentence.NotifySettingLimit(maxConvsWithSetting)).Refusal
 		}
 	}
 	return nil

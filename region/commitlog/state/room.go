@@ -5,6 +5,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -34,11 +35,11 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case c.kind == event.ConvDM && !(&event.Event{Kind: m.GetKind()}).ChangesRoom():
 		return t.changeDirect(c, m.GetBy(), m.GetKind())
 	case c.kind != event.ConvRoom && !isPin:
-		return c.refuseDirect("A %s doesn't have a name, a topic or owners."), nil
+		return c.refuseDirect(sentence.GroupHasNoDetails, sentence.DirectHasNoDetails), nil
 	case c.kind == event.ConvRoom && !isOwner && isPin && !t.letsMembersPin(c):
-		return refuse(Forbidden, "Only owners can pin messages in this room."), nil
+		return refuseWith(Forbidden, sentence.OnlyOwnersPin), nil
 	case c.kind == event.ConvRoom && !isOwner && !isPin:
-		return refuse(Forbidden, "Only room owners can change the name, topic and roles."), nil
+		return refuseWith(Forbidden, sentence.OnlyOwnersChangeDetails), nil
 	case c.settings.IsArchived() && m.GetKind() != event.KindRole:
 		return refuseArchived(), nil
 	case len(c.heads) == 0: // without heads, the change couldn't record which events precede it

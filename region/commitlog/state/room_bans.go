@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -100,11 +101,11 @@ func (t *txn) changeBan(c *conversation, by, user string, isBanned bool) (Result
 	case !isBanned && ban == nil, isBanned && ban != nil && (isByOwner || isByAdministrator) && !mustRecord:
 		return Result{}, nil
 	case !isBanned && isByOwner && isByAdministrator:
-		return refuse(Forbidden, "An administrator banned %s. Only an administrator can unban them.", user), nil
+		return refuseWith(Forbidden, sentence.UserBannedByAdministrator(user)), nil
 	case isBanned && (user == by || user == creator):
-		return refuse(Forbidden, "You can't ban yourself."), nil
+		return refuseWith(Forbidden, sentence.CannotBanYourself), nil
 	case isBanned && isByOwner && membership == nil && ban == nil:
-		return refuse(NotFound, "%s has never been in this room.", user), nil
+		return refuseWith(NotFound, sentence.UserNeverMember(user)), nil
 	}
 
 	r, err := t.writeSetting(c, by, event.BanSetting(user, isBanned))
@@ -136,10 +137,10 @@ func (t *txn) checkBans(c *conversation, joining []event.Member, refusal func(us
 	return Result{}, nil
 }
 
-func refuseBannedJoin(string) Result { return refuse(Forbidden, "You're banned from this room.") }
+func refuseBannedJoin(string) Result { return refuseWith(Forbidden, sentence.YouAreBanned) }
 
 func refuseBannedAdd(user string) Result {
-	return refuse(Forbidden, "%s is banned from this room.", user)
+	return refuseWith(Forbidden, sentence.UserBanned(user))
 }
 
 // trackBan applies an event that may impose or lift a ban.

@@ -3,6 +3,7 @@ package state
 import (
 	"errors"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -90,7 +91,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 	case member == nil:
 		return refuseNotMember(conv), nil
 	case c.kind != event.ConvRoom:
-		return c.refuseDirect("You can't add people to a %s. Create a room instead."), nil
+		return c.refuseDirect(sentence.GroupCannotAdd, sentence.DirectCannotAdd), nil
 	case c.settings.IsArchived():
 		return refuseArchived(), nil
 	case x.GetExpires() <= t.now || x.GetExpires() > t.now+MaxInvitationAge:
@@ -121,8 +122,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 		}
 	}
 	if valid >= maxInvitations {
-		return refuse(Conflict, "This room has reached the limit of %d invite links. Revoke one first.",
-			maxInvitations), nil
+		return refuseWith(Conflict, sentence.InviteLimit(maxInvitations)), nil
 	}
 
 	return Result{}, t.addInvitation(&logpb.Invitation{
@@ -226,8 +226,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 		if isReturn, err := t.isReturnByOwnBot(membership, x.GetBy()); err != nil {
 			return Result{}, err
 		} else if isReturn {
-			return refuse(Forbidden,
-				"Your own bot can't invite you back to this room. Ask a member for a new link."), nil
+			return refuseWith(Forbidden, sentence.BotCannotInviteCreator), nil
 		}
 		if membership == nil || membership.GetLeft() {
 			joining = append(joining, member)
@@ -265,7 +264,7 @@ func (t *txn) markInvited() (end func()) {
 }
 
 func refuseEndedInvitation() Result {
-	return refuse(NotFound, "This invite link has expired or was revoked. Ask for a new one.")
+	return refuseWith(NotFound, sentence.InviteExpired)
 }
 
 // joinInSteps applies one step of a join by someone who is signing up. The use is counted before the account exists,
@@ -314,7 +313,7 @@ func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, er
 		return refuse(NotFound, "token: the invitation has moved to %s", x.GetMovedTo()), nil
 	}
 	if x.GetBy() != by && member.GetRole() != event.RoleOwner {
-		return refuse(Forbidden, "Only the link's creator or a room owner can revoke it."), nil
+		return refuseWith(Forbidden, sentence.InviteNotYours), nil
 	}
 	return Result{}, t.deleteInvitation(&x)
 }

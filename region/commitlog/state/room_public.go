@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -36,7 +37,7 @@ const (
 
 // NotPublic is the refusal for joining a room that is not public. It does not reveal whether the room exists.
 func NotPublic() *Refusal {
-	return refuse(NotFound, "This room doesn't exist, or it's no longer open to everyone.").Refusal
+	return refuseWith(NotFound, sentence.RoomNotPublic).Refusal
 }
 
 // joinPublicRoom adds users to a public room in one event. If one of them may not join, none does.
@@ -101,7 +102,7 @@ func (t *txn) admitVisitors(c *conversation, joining []event.Member) (Result, er
 		return Result{}, nil
 	}
 	if isImporting, err := t.isBeingImported(c); err != nil || isImporting {
-		return refuse(Conflict, "This room is still being imported. Try again later."), err
+		return refuseWith(Conflict, sentence.RoomImporting), err
 	}
 
 	if err := t.actAs(c, joining[0].User, logpb.Basis_VISITOR); err != nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -37,7 +38,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 			return Result{}, err
 		}
 		if membership == nil || membership.GetLeft() {
-			return refuse(NotFound, "%s isn't in this room.", member.User), nil
+			return refuseWith(NotFound, sentence.UserNotMember(member.User)), nil
 		}
 		if r, err := t.rankOf(member.User); err != nil || (r == rankDeactivated && role == event.RoleOwner) {
 			return refuseDeactivated(member.User), err
@@ -59,7 +60,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 	}
 	if role == event.RoleMember && (c.successor == "" || t.version < VersionDecisions) {
 		if isOwned, err := t.hasOwner(c, rankBot, given); err != nil || !isOwned {
-			return refuse(Forbidden, "A room needs at least one owner. Make someone else an owner first."), err
+			return refuseWith(Forbidden, sentence.RoomNeedsOwner), err
 		}
 	}
 

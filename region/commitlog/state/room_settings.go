@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -32,9 +33,9 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	case member == nil:
 		return refuseNotMember(id), nil
 	case c.kind != event.ConvRoom:
-		return c.refuseDirect("A %s can't be made public, archived or deleted."), nil
+		return c.refuseDirect(sentence.GroupHasNoSettings, sentence.DirectHasNoSettings), nil
 	case member.GetRole() != event.RoleOwner, m.GetBy() == event.Administrator: // a token may carry any name
-		return refuse(Forbidden, "Only room owners can change a room's settings or delete it."), nil
+		return refuseWith(Forbidden, sentence.OnlyOwnersChangeSettings), nil
 	}
 
 	if err := t.actAsMember(c, member); err != nil {
@@ -78,7 +79,7 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 
 // NoSuchRoom is the refusal for a room that the directory does not list.
 func NoSuchRoom(id event.Conv) *Refusal {
-	return refuse(NotFound, "Room %s doesn't exist.", id).Refusal
+	return refuseWith(NotFound, sentence.RoomNotFound(id)).Refusal
 }
 
 // changeSettings writes an event for each setting that changes. A deletion or a ban must be the only setting in the
@@ -132,7 +133,7 @@ func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
 			return refuse(BadRequest, "settings: %.80q: want one of %v", text, known).Refusal
 		}
 		if text == event.SettingPublic && t.isEncrypted(c) {
-			return refuse(Forbidden, "An encrypted room can't be public.").Refusal
+			return refuseWith(Forbidden, sentence.EncryptedRoomNotPublic).Refusal
 		}
 		if text == event.SettingPublic && strings.TrimSpace(c.name) == "" {
 			return refuseUnnamed().Refusal
@@ -141,13 +142,13 @@ func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
 	return nil
 }
 
-func refuseUnnamed() Result { return refuse(BadRequest, "A public room needs a name.") }
+func refuseUnnamed() Result { return refuseWith(BadRequest, sentence.RoomNeedsName) }
 
 func refuseRestoring() Result {
-	return refuse(Conflict, "This room's history is being restored. Try again later.")
+	return refuseWith(Conflict, sentence.RoomRestoring)
 }
 
-func refuseArchived() Result { return refuse(Forbidden, "This room is archived.") }
+func refuseArchived() Result { return refuseWith(Forbidden, sentence.RoomArchived) }
 
 // createRoom writes the first join of a room, and then its settings. The room has these settings from the start,
 // because the join announces it to its members.
@@ -247,5 +248,5 @@ func (t *txn) checkMayPost(c *conversation, sender *logpb.Member, asMember bool)
 	if err != nil || (creator.GetRole() == event.RoleOwner && !asMember) {
 		return nil, err
 	}
-	return refuse(Forbidden, "Only owners can post in this room.").Refusal, nil
+	return refuseWith(Forbidden, sentence.OnlyOwnersPost).Refusal, nil
 }

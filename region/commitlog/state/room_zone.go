@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -41,7 +42,7 @@ func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
 		return refuse(BadRequest, "%v", err).Refusal
 	}
 	if !zone.Allows(t.s.region) {
-		return refuse(Forbidden, "Rooms in the %s zone can't be stored in %s.", zone.GetName(), t.s.region).Refusal
+		return refuseWith(Forbidden, sentence.ZoneExcludesRegion(zone.GetName(), t.s.region)).Refusal
 	}
 	return nil
 }
@@ -80,9 +81,7 @@ func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, er
 
 // OutsideZone is the refusal for a new member whose home region may not store the room.
 func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
-	return refuse(Forbidden,
-		"%s can't join this room. It's stored only in the %s zone, and their home region, %s, can't store it.",
-		m.GetUser(), zone.GetName(), m.GetHome()).Refusal
+	return refuseWith(Forbidden, sentence.ZoneExcludesUser(m.GetUser(), zone.GetName(), m.GetHome())).Refusal
 }
 
 // residencyOf returns the Residency of a region, based on the zones of the rooms stored here.

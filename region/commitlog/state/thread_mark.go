@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -77,7 +78,7 @@ func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
 	}
 	th, err := t.findThread(conv, id)
 	if err != nil || !c.mayHave(id, th) {
-		return refuse(NotFound, "Message %s doesn't exist in this conversation.", id), err
+		return refuseWith(NotFound, sentence.MessageNotFound(id)), err
 	}
 
 	old, err := t.threadMark(conv, user, th)

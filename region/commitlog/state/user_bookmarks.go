@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -104,7 +105,7 @@ func (t *txn) changeBookmarks(
 	if x.GetSaved() {
 		changed.Saved = append(changed.Saved, b)
 		if len(changed.GetSaved()) > maxSaved {
-			return nil, refuse(Conflict, "You can save up to %d messages. Remove one first.", maxSaved).Refusal
+			return nil, refuseWith(Conflict, sentence.SavedLimit(maxSaved)).Refusal
 		}
 	}
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -79,7 +80,7 @@ func (in *Invitations) Change(ctx context.Context, regionName string, x *logpb.I
 	case regionName == in.name:
 		return in.changeOwnInvitation(ctx, id, x)
 	case in.remote == nil || in.peers.IsRemoved(regionName):
-		err = &state.Refusal{Code: state.NotFound, Message: "This invite link is no longer valid. Ask for a new one."}
+		err = &state.Refusal{Code: state.NotFound, Message: sentence.InviteInvalid}
 	default:
 		if _, err = in.remote.Invite(ctx, regionName, x, event.Conv{}); !errors.Is(err, shard.ErrUnavailable) {
 			return err

@@ -2,12 +2,12 @@ package zones
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"sync"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -96,9 +96,7 @@ func (z *Zones) NewZone(name string) (*logpb.Zone, error) {
 
 	regions := z.held[name]
 	if len(regions) == 0 {
-		return nil, &state.Refusal{Code: state.Forbidden, Message: fmt.Sprintf(
-			"You can't create a room in the %s zone because your region, %s, doesn't store rooms for that zone.",
-			name, z.name)}
+		return nil, &state.Refusal{Code: state.Forbidden, Message: sentence.ZoneCannotCreate(name, z.name)}
 	}
 	return &logpb.Zone{Name: name, Regions: regions}, nil
 }
