@@ -1702,6 +1702,8 @@ components:
         message: { type: string }
         retry_ms: { $ref: '#/components/schemas/ms', description: 'How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client''s turn among those that are reconnecting.' }
         reason: { type: string, description: 'With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn''t responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values.' }
+        text_id: { type: string, description: 'Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the ID is missing or unknown.' }
+        text_args: { type: object, propertyNames: { type: string }, additionalProperties: { type: string }, description: 'The values of the placeholders in the sentence that `text_id` identifies, by name.' }
     server.page:
       type: object
       required: [t, re, conv, events, more]

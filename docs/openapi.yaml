@@ -2388,6 +2388,8 @@ components:
         field: { type: string, description: The form field that an error about an account belongs to }
         retry_ms: { $ref: '#/components/schemas/ms' }
         reason: { type: string, description: 'With the code `unavailable`, as in the `error` frame. Routes for accounts also have `busy`: the request had no effect and counts toward no limit on attempts, so repeat it after `retry_ms`' }
+        text_id: { type: string, description: 'Identifies `detail` if it is a sentence for chat users, as in the `error` frame' }
+        text_args: { type: object, additionalProperties: { type: string }, description: The values of that sentence's placeholders }
     # BEGIN generated: schemas
     botName: { type: string, pattern: '^[A-Za-z0-9._@-]{1,32}$' }
     id: { type: integer, minimum: 1, maximum: 9007199254740991, format: int64, description: 'A request ID. Must be unique among pending requests.' }
@@ -3081,6 +3083,8 @@ components:
         message: { type: string }
         retry_ms: { $ref: '#/components/schemas/ms', description: 'How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client''s turn among those that are reconnecting.' }
         reason: { type: string, description: 'With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn''t responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values.' }
+        text_id: { type: string, description: 'Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the ID is missing or unknown.' }
+        text_args: { type: object, propertyNames: { type: string }, additionalProperties: { type: string }, description: 'The values of the placeholders in the sentence that `text_id` identifies, by name.' }
     server.page:
       type: object
       required: [t, conv, events, more]

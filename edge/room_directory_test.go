@@ -60,7 +60,8 @@ func TestUserFindsAndJoinsAPublicRoomUntilItIsDeleted(t *testing.T) {
 	answer[*wire.OK](ann, 57)
 	require.Equal(t, event.SettingDeleted, next[*wire.Event](ben).Event.Text)
 	gone := next[*wire.Error](ben)
-	require.Equal(t, &wire.Error{Conv: news.ID, Code: wire.CodeNotFound, Message: "This room was deleted."}, gone)
+	want := &wire.Error{Conv: news.ID, Code: wire.CodeNotFound, Message: "This room was deleted.", TextID: "room_deleted"}
+	require.Equal(t, want, gone)
 	ben.send(&wire.History{ID: 58, Conv: news.ID, Limit: 10})
 	require.Equal(t, wire.CodeNotFound, answer[*wire.Error](ben, 58).Code)
 	_, welcome = n.connect("ben")

@@ -198,7 +198,13 @@ func (c *Client) recordLeave(s *conversation, refusal *wire.Error) {
 
 	c.update(s, s.delivered, true)
 	if h := c.cfg.Handlers.Notice; h != nil {
-		h(&wire.Error{Conv: s.id, Code: refusal.Code, Message: refusal.Message})
+		h(&wire.Error{
+			Conv:     s.id,
+			Code:     refusal.Code,
+			Message:  refusal.Message,
+			TextID:   refusal.TextID,
+			TextArgs: refusal.TextArgs,
+		})
 	}
 }
 

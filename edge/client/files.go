@@ -21,6 +21,9 @@ type FileError struct {
 	Status int    // HTTP status code
 	Code   string // of the client protocol, such as wire.CodeTooLarge
 	Detail string
+	// TextID and TextArgs identify Detail for translation, as in wire.Error.
+	TextID   string
+	TextArgs map[string]string
 }
 
 // Error returns the code and the server's explanation.
@@ -169,10 +172,18 @@ func (c *Client) askWithToken(
 	defer answer.Body.Close()
 	problem := struct {
 		Code, Detail string
-		RetryMS      int64 `json:"retry_ms"`
+		RetryMS      int64             `json:"retry_ms"`
+		TextID       string            `json:"text_id"`
+		TextArgs     map[string]string `json:"text_args"`
 	}{Detail: answer.Status}
 	_ = json.NewDecoder(io.LimitReader(answer.Body, 1<<20)).Decode(&problem) // a proxy may respond in another format
-	failure := &FileError{answer.StatusCode, problem.Code, problem.Detail}
+	failure := &FileError{
+		Status:   answer.StatusCode,
+		Code:     problem.Code,
+		Detail:   problem.Detail,
+		TextID:   problem.TextID,
+		TextArgs: problem.TextArgs,
+	}
 
 	if (answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented) ||
 		answer.StatusCode == http.StatusTooManyRequests || answer.StatusCode == http.StatusConflict {

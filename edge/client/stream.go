@@ -120,7 +120,9 @@ func (s *eventStream) open(hello []byte) error {
 	defer r.Body.Close()
 	var problem struct {
 		Code, Detail string
-		RetryMS      int64 `json:"retry_ms"`
+		RetryMS      int64             `json:"retry_ms"`
+		TextID       string            `json:"text_id"`
+		TextArgs     map[string]string `json:"text_args"`
 	}
 	text, readErr := io.ReadAll(io.LimitReader(r.Body, 1<<20))
 	if readErr != nil || json.Unmarshal(text, &problem) != nil || problem.Code == "" {
@@ -128,10 +130,12 @@ func (s *eventStream) open(hello []byte) error {
 	}
 
 	s.refusal = wire.AppendServer(nil, &wire.Error{
-		Re:      h.ID,
-		Code:    problem.Code,
-		Message: problem.Detail,
-		RetryMS: problem.RetryMS,
+		Re:       h.ID,
+		Code:     problem.Code,
+		Message:  problem.Detail,
+		RetryMS:  problem.RetryMS,
+		TextID:   problem.TextID,
+		TextArgs: problem.TextArgs,
 	})
 	return nil
 }

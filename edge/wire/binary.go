@@ -242,7 +242,7 @@ func appendList(dst []byte, f protoreflect.FieldDescriptor, list protoreflect.Li
 // isEntry reports whether messages of a type are the entries of a JSON object. Such a message has two fields, for the
 // name and the value.
 func isEntry(m protoreflect.MessageDescriptor) bool {
-	return m.Name() == "ConvCursor" || m.Name() == "RegionRTT" || m.Name() == "LevelOfConv"
+	return m.Name() == "ConvCursor" || m.Name() == "RegionRTT" || m.Name() == "LevelOfConv" || m.Name() == "TextArg"
 }
 
 func appendValue(dst []byte, f protoreflect.FieldDescriptor, v protoreflect.Value) []byte {

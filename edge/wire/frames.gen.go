@@ -1531,6 +1531,11 @@ type Error struct {
 	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
 	// that only an unreachable region could confirm. Ignore other values.
 	Reason string
+	// Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the
+	// ID is missing or unknown.
+	TextID string
+	// The values of the placeholders in the sentence that `text_id` identifies, by name.
+	TextArgs map[string]string
 }
 
 // Type returns "error".
@@ -1555,6 +1560,12 @@ func (f *Error) appendTo(dst []byte) []byte {
 	if f.Reason != "" {
 		dst = appendString(append(dst, `,"reason":`...), f.Reason)
 	}
+	if f.TextID != "" {
+		dst = appendString(append(dst, `,"text_id":`...), f.TextID)
+	}
+	if len(f.TextArgs) > 0 {
+		dst = appendTextArgs(append(dst, `,"text_args":`...), f.TextArgs)
+	}
 	return append(dst, '}')
 }
 
@@ -1565,6 +1576,8 @@ func (f *Error) decode(r reader) *Error {
 	f.Message = r.optStr("message", anySize)
 	f.RetryMS = r.number("retry_ms")
 	f.Reason = r.optStr("reason", anySize)
+	f.TextID = r.optStr("text_id", anySize)
+	f.TextArgs = r.textArgs("text_args")
 	return r.err
 }
 

@@ -351,6 +351,10 @@ func serverFrames() []ServerFrame {
 		&Unchanged{Re: 8, Digest: "Zm9vYmFyZm9vYmFy"},
 		&Synced{Re: 2, Digests: []PartDigest{{Re: 8, Digest: "Zm9vYmFyZm9vYmFy"}}, Skipped: []string{"bob"}},
 		&Conversation{Re: 3, ID: convA, Kind: event.ConvDM, MemberCount: 2, Head: curA, HiddenUpto: curA},
+		&Error{
+			Re: 2, Code: CodeForbidden, Message: "Rooms in the eu zone can't be stored in us-east.",
+			TextID: "zone_excludes_region", TextArgs: map[string]string{"zone": "eu", "region": "us-east"},
+		},
 	}
 }
 

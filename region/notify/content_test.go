@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -17,4 +19,13 @@ func TestNotificationsShowPlainText(t *testing.T) {
 	} {
 		assert.Equal(t, want, textOf(&e))
 	}
+}
+
+func TestMessageThatReadsLikeTheServersSentenceHasNoTextID(t *testing.T) {
+	message := &event.Event{Kind: event.KindMessage, From: "ann", Text: sentence.PushMessageDeleted}
+	n := &notification{chat: &state.View{ID: event.NewRoom(), Name: "news"}, unread: []*event.Event{message}}
+
+	c := (&worker{Notifier: &Notifier{}}).contentOf(n, nil)
+	assert.Equal(t, message.Text, c.Text)
+	assert.Empty(t, c.TextID)
 }

@@ -423,7 +423,10 @@ func TestBrowsersGetOnlyTheCorrectionsOfDeletedText(t *testing.T) {
 	r.remove(room, ids[2])
 	require.Equal(t, "silent 1 two", hookRequest{body: browser.Next().Content}.summary())
 	r.deleteRoom(room)
-	want := map[string]any{"conv": room.String(), "event": ids[1].String(), "text": "This message was deleted.", "silent": true}
+	want := map[string]any{
+		"conv": room.String(), "event": ids[1].String(), "silent": true,
+		"text": "This message was deleted.", "text_id": "push_message_deleted",
+	}
 	require.Equal(t, want, withoutOrder(t, browser.Next()))
 }
 

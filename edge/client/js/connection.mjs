@@ -79,11 +79,15 @@ function checkSize(text) {
 // RequestError is the `error` answer to a request. With the code "lost", the connection was lost before the answer, and the
 // outcome is unknown.
 export class RequestError extends Error {
-  constructor({ code, message, retry_ms: retryMs, reason = undefined }) {
+  constructor({
+    code, message, retry_ms: retryMs, reason = undefined, text_id: id = undefined, text_args: args = undefined,
+  }) {
     super(message || code);
     this.code = code;
     this.retry_ms = retryMs;
     this.reason = reason;
+    this.text_id = id;
+    this.text_args = args;
   }
 }
 

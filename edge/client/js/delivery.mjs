@@ -351,11 +351,12 @@ export class Delivery {
    * @param {Conversation} c
    * @param {any} error
    */
-  #left(c, { code, message }) {
+  #left(c, { code, message, text_id, text_args }) {
     if (this.#conversations.get(c.id) !== c) return;
     this.#forget(c.id);
     this.#checkComplete();
-    if (c.cursor) this.#emit('error', { t: 'error', conv: c.id, code, message });
+    const text = { ...(text_id && { text_id }), ...(text_args && { text_args }) };
+    if (c.cursor) this.#emit('error', { t: 'error', conv: c.id, code, message, ...text });
   }
 }
 

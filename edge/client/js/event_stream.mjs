@@ -71,9 +71,9 @@ export class EventStream {
   async #receive(hello) {
     const answer = await this.#post(this.url, 'application/json', hello);
     if (!answer.ok) {
-      const { code, detail, retry_ms } = await answer.json();
+      const { code, detail, retry_ms, text_id, text_args } = await answer.json();
       if (!code) throw new Error(`HTTP ${answer.status}`);
-      this.#message({ t: 'error', re: this.hello.id, code, message: detail, retry_ms });
+      this.#message({ t: 'error', re: this.hello.id, code, message: detail, retry_ms, text_id, text_args });
       return;
     }
     let type = '';

@@ -189,8 +189,8 @@ function errorOf(code, message) {
 /** @param {Answer} answer a problem of the HTTP API, or whatever a proxy has sent instead */
 function refusalOf({ status, text }) {
   try {
-    const { code, detail } = JSON.parse(text);
-    if (code) return errorOf(code, detail);
+    const { code, detail, text_id, text_args } = JSON.parse(text);
+    if (code) return new RequestError({ code, message: detail, retry_ms: undefined, text_id, text_args });
   } catch {
     // The status has to do.
   }

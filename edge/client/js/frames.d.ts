@@ -791,6 +791,10 @@ export type ErrorFrame = {
   retry_ms?: number;
   /** With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn't responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values. */
   reason?: string;
+  /** Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the ID is missing or unknown. */
+  text_id?: string;
+  /** The values of the placeholders in the sentence that `text_id` identifies, by name. */
+  text_args?: Record<string, string>;
 };
 
 /** The response to `history` or `pins`. */

@@ -285,6 +285,10 @@ export class RequestError extends Error {
   retry_ms?: number;
   /** With `unavailable`, what the request needs: an old message (`history`), or another region's users (`name`). */
   reason?: string;
+  /** Identifies `message` if it is a sentence for users, so that you can translate it. */
+  text_id?: string;
+  /** The values of that sentence's placeholders, by name. */
+  text_args?: Record<string, string>;
 }
 
 /** Returns a new idempotency key, for a message that you store before you send it. It needs no WebCrypto. */

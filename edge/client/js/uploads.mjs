@@ -47,8 +47,8 @@ export class Upload {
   // It rejects without an answer. conv is the conversation that will get the file: that of a pinned room must not leave its zone.
   // content resolves with a Blob of the same size that is sent in place of the file.
   // encrypt(content) resolves with {file, identity}. The server then gets that file, with its name and type.
-  // explain(method, status, message) returns the problem for a refusal. chunk is the most bytes in one request.
-  // waiting is the problem while the server can't be reached.
+  // explain(method, status, message, {text_id, text_args}) returns the problem for a refusal.
+  // chunk is the most bytes in one request. waiting is the problem while the server can't be reached.
   constructor(file, {
     content = file, encrypt, conv, base, token, put, after, changed, explain, waiting = WAITING, chunk = CHUNK,
   }) {
@@ -230,7 +230,8 @@ export class Upload {
       throw new Error(this.waiting);
     }
     if (method !== 'POST' && (status === 404 || status === 410)) this.id = null; // the server has it no more: begin anew
-    const error = new Error(this.explain?.(method, status, told(text)) ?? told(text));
+    const { detail = '', text_id, text_args } = told(text);
+    const error = new Error(this.explain?.(method, status, detail, { text_id, text_args }) ?? detail);
     error.status = status;
     error.isFinal = isFinalStatus(status);
     error.wait = Number(answer.header('Retry-After')) * 1000 || undefined;
@@ -238,11 +239,11 @@ export class Upload {
   }
 }
 
-// told is the reason in an answer.
+// told is the problem in an answer.
 function told(text) {
   try {
-    return JSON.parse(text).detail ?? '';
+    return JSON.parse(text) ?? {};
   } catch {
-    return '';
+    return {};
   }
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
 )
 
 // problem is an error as in RFC 9457. Its type is always about:blank.
@@ -19,6 +20,9 @@ type problem struct {
 	Field   string `json:"field,omitempty"`
 	RetryMS int64  `json:"retry_ms,omitempty"`
 	Reason  string `json:"reason,omitempty"`
+
+	TextID   string            `json:"text_id,omitempty"` // of Detail
+	TextArgs map[string]string `json:"text_args,omitempty"`
 }
 
 // httpStatuses has the HTTP status for each code of the client protocol.
@@ -55,14 +59,21 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 		header.Set("Retry-After", strconv.FormatInt((e.RetryMS+999)/1000, 10))
 	}
 
+	textID, textArgs := e.TextID, e.TextArgs
+	if textID == "" { // it isn't from a frame, or an earlier version has written that
+		textID, textArgs = sentence.Identify(e.Message)
+	}
+
 	body, _ := json.Marshal(problem{ // only plain fields
-		Title:   http.StatusText(status),
-		Status:  status,
-		Detail:  e.Message,
-		Code:    e.Code,
-		Field:   field,
-		RetryMS: e.RetryMS,
-		Reason:  e.Reason,
+		Title:    http.StatusText(status),
+		Status:   status,
+		Detail:   e.Message,
+		Code:     e.Code,
+		Field:    field,
+		RetryMS:  e.RetryMS,
+		Reason:   e.Reason,
+		TextID:   textID,
+		TextArgs: textArgs,
 	})
 	write(w, "application/problem+json", status, body)
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/connection"
+	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
@@ -192,7 +193,7 @@ func (s *stream) writeFailure() {
 	failure := *s.failure
 	failure.Re = helloID
 	s.buf = s.buf[:0]
-	s.append(wire.AppendServer(nil, &failure))
+	s.append(sendqueue.NewResponse(&failure).Text())
 	_ = s.flush() // the client may have disconnected
 }
 

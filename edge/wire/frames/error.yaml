@@ -23,6 +23,32 @@ server:
           With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history`
           means that it needs an old message from a region or a database that isn't responding. `name` means that it has
           a name that only an unreachable region could confirm. Ignore other values.
+      - name: text_id
+        field: TextID
+        number: 4001
+        type: string
+        description: >-
+          Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if
+          the ID is missing or unknown.
+      - name: text_args
+        number: 4002
+        type: object
+        keys: string
+        values: string
+        go: map[string]string
+        proto: repeated TextArg
+        read: r.textArgs($name)
+        write: appendTextArgs
+        description: The values of the placeholders in the sentence that `text_id` identifies, by name.
+
+entries:
+  - name: textArg
+    struct: '-'
+    message: TextArg
+    description: In JSON, it is an entry of an object.
+    fields:
+      - { name: name, number: 1, type: string, required: true }
+      - { name: value, number: 2, type: string, required: true }
 
 types:
   - name: code

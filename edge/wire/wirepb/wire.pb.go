@@ -6215,7 +6215,12 @@ type Error struct {
 	// With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means
 	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
 	// that only an unreachable region could confirm. Ignore other values.
-	Reason        *string `protobuf:"bytes,4000,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
+	Reason *string `protobuf:"bytes,4000,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
+	// Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the
+	// ID is missing or unknown.
+	TextId *string `protobuf:"bytes,4001,opt,name=text_id,json=textId,proto3,oneof" json:"text_id,omitempty"`
+	// The values of the placeholders in the sentence that `text_id` identifies, by name.
+	TextArgs      []*TextArg `protobuf:"bytes,4002,rep,name=text_args,json=textArgs,proto3" json:"text_args,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6290,6 +6295,20 @@ func (x *Error) GetReason() string {
 		return *x.Reason
 	}
 	return ""
+}
+
+func (x *Error) GetTextId() string {
+	if x != nil && x.TextId != nil {
+		return *x.TextId
+	}
+	return ""
+}
+
+func (x *Error) GetTextArgs() []*TextArg {
+	if x != nil {
+		return x.TextArgs
+	}
+	return nil
 }
 
 // The response to `history` or `pins`.
@@ -10569,6 +10588,59 @@ func (x *Preview) GetText() string {
 }
 
 // In JSON, it is an entry of an object.
+type TextArg struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Value         string                 `protobuf:"bytes,2,opt,name=value,proto3" json:"value,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TextArg) Reset() {
+	*x = TextArg{}
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TextArg) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TextArg) ProtoMessage() {}
+
+func (x *TextArg) ProtoReflect() protoreflect.Message {
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TextArg.ProtoReflect.Descriptor instead.
+func (*TextArg) Descriptor() ([]byte, []int) {
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{116}
+}
+
+func (x *TextArg) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *TextArg) GetValue() string {
+	if x != nil {
+		return x.Value
+	}
+	return ""
+}
+
+// In JSON, it is an entry of an object.
 type LevelOfConv struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -10579,7 +10651,7 @@ type LevelOfConv struct {
 
 func (x *LevelOfConv) Reset() {
 	*x = LevelOfConv{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10591,7 +10663,7 @@ func (x *LevelOfConv) String() string {
 func (*LevelOfConv) ProtoMessage() {}
 
 func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[116]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10604,7 +10676,7 @@ func (x *LevelOfConv) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LevelOfConv.ProtoReflect.Descriptor instead.
 func (*LevelOfConv) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{116}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{117}
 }
 
 func (x *LevelOfConv) GetConv() string {
@@ -10632,7 +10704,7 @@ type Span struct {
 
 func (x *Span) Reset() {
 	*x = Span{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10644,7 +10716,7 @@ func (x *Span) String() string {
 func (*Span) ProtoMessage() {}
 
 func (x *Span) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[117]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10657,7 +10729,7 @@ func (x *Span) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Span.ProtoReflect.Descriptor instead.
 func (*Span) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{117}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{118}
 }
 
 func (x *Span) GetStart() uint64 {
@@ -10685,7 +10757,7 @@ type ConvCursor struct {
 
 func (x *ConvCursor) Reset() {
 	*x = ConvCursor{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10697,7 +10769,7 @@ func (x *ConvCursor) String() string {
 func (*ConvCursor) ProtoMessage() {}
 
 func (x *ConvCursor) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[118]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10710,7 +10782,7 @@ func (x *ConvCursor) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConvCursor.ProtoReflect.Descriptor instead.
 func (*ConvCursor) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{118}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{119}
 }
 
 func (x *ConvCursor) GetConv() string {
@@ -10738,7 +10810,7 @@ type RegionRTT struct {
 
 func (x *RegionRTT) Reset() {
 	*x = RegionRTT{}
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[120]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -10750,7 +10822,7 @@ func (x *RegionRTT) String() string {
 func (*RegionRTT) ProtoMessage() {}
 
 func (x *RegionRTT) ProtoReflect() protoreflect.Message {
-	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[119]
+	mi := &file_edge_wire_wirepb_wire_proto_msgTypes[120]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -10763,7 +10835,7 @@ func (x *RegionRTT) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionRTT.ProtoReflect.Descriptor instead.
 func (*RegionRTT) Descriptor() ([]byte, []int) {
-	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{119}
+	return file_edge_wire_wirepb_wire_proto_rawDescGZIP(), []int{120}
 }
 
 func (x *RegionRTT) GetRegion() string {
@@ -11422,18 +11494,22 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tH\x00R\x04user\x88\x01\x01\x12\x17\n" +
 	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01B\a\n" +
 	"\x05_userB\a\n" +
-	"\x05_conv\"\xc9\x01\n" +
+	"\x05_conv\"\xad\x02\n" +
 	"\x05Error\x12\x13\n" +
 	"\x02re\x18\x01 \x01(\x04H\x00R\x02re\x88\x01\x01\x12\x17\n" +
 	"\x04conv\x18\x02 \x01(\tH\x01R\x04conv\x88\x01\x01\x12\x12\n" +
 	"\x04code\x18\x03 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x04 \x01(\tR\amessage\x12\x1e\n" +
 	"\bretry_ms\x18\x05 \x01(\x04H\x02R\aretryMs\x88\x01\x01\x12\x1c\n" +
-	"\x06reason\x18\xa0\x1f \x01(\tH\x03R\x06reason\x88\x01\x01B\x05\n" +
+	"\x06reason\x18\xa0\x1f \x01(\tH\x03R\x06reason\x88\x01\x01\x12\x1d\n" +
+	"\atext_id\x18\xa1\x1f \x01(\tH\x04R\x06textId\x88\x01\x01\x127\n" +
+	"\ttext_args\x18\xa2\x1f \x03(\v2\x19.parley.client.v1.TextArgR\btextArgsB\x05\n" +
 	"\x03_reB\a\n" +
 	"\x05_convB\v\n" +
 	"\t_retry_msB\t\n" +
-	"\a_reason\"\xcc\x04\n" +
+	"\a_reasonB\n" +
+	"\n" +
+	"\b_text_id\"\xcc\x04\n" +
 	"\x04Page\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12/\n" +
@@ -11909,7 +11985,10 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04from\x18\x02 \x01(\tR\x04from\x12\x0e\n" +
 	"\x02ts\x18\x03 \x01(\x04R\x02ts\x12\x17\n" +
 	"\x04text\x18\x04 \x01(\tH\x00R\x04text\x88\x01\x01B\a\n" +
-	"\x05_text\"7\n" +
+	"\x05_text\"3\n" +
+	"\aTextArg\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value\"7\n" +
 	"\vLevelOfConv\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x14\n" +
 	"\x05level\x18\x02 \x01(\tR\x05level\".\n" +
@@ -11936,7 +12015,7 @@ func file_edge_wire_wirepb_wire_proto_rawDescGZIP() []byte {
 	return file_edge_wire_wirepb_wire_proto_rawDescData
 }
 
-var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 120)
+var file_edge_wire_wirepb_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 121)
 var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*FromClient)(nil),       // 0: parley.client.v1.FromClient
 	(*FromServer)(nil),       // 1: parley.client.v1.FromServer
@@ -12054,10 +12133,11 @@ var file_edge_wire_wirepb_wire_proto_goTypes = []any{
 	(*Place)(nil),            // 113: parley.client.v1.Place
 	(*PartDigest)(nil),       // 114: parley.client.v1.PartDigest
 	(*Preview)(nil),          // 115: parley.client.v1.Preview
-	(*LevelOfConv)(nil),      // 116: parley.client.v1.LevelOfConv
-	(*Span)(nil),             // 117: parley.client.v1.Span
-	(*ConvCursor)(nil),       // 118: parley.client.v1.ConvCursor
-	(*RegionRTT)(nil),        // 119: parley.client.v1.RegionRTT
+	(*TextArg)(nil),          // 116: parley.client.v1.TextArg
+	(*LevelOfConv)(nil),      // 117: parley.client.v1.LevelOfConv
+	(*Span)(nil),             // 118: parley.client.v1.Span
+	(*ConvCursor)(nil),       // 119: parley.client.v1.ConvCursor
+	(*RegionRTT)(nil),        // 120: parley.client.v1.RegionRTT
 }
 var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	45,  // 0: parley.client.v1.FromClient.hello:type_name -> parley.client.v1.Hello
@@ -12162,8 +12242,8 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	101, // 99: parley.client.v1.Send.forward:type_name -> parley.client.v1.Original
 	104, // 100: parley.client.v1.Notify.quiet:type_name -> parley.client.v1.QuietHours
 	105, // 101: parley.client.v1.Push.subscription:type_name -> parley.client.v1.PushSubscription
-	118, // 102: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
-	119, // 103: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
+	119, // 102: parley.client.v1.Hello.cursors:type_name -> parley.client.v1.ConvCursor
+	120, // 103: parley.client.v1.Ping.rtt:type_name -> parley.client.v1.RegionRTT
 	111, // 104: parley.client.v1.Ping.waits:type_name -> parley.client.v1.Wait
 	28,  // 105: parley.client.v1.Sync.watch:type_name -> parley.client.v1.Watch
 	49,  // 106: parley.client.v1.Sync.threads:type_name -> parley.client.v1.ListThreads
@@ -12182,46 +12262,47 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	66,  // 119: parley.client.v1.Conversation.last_message:type_name -> parley.client.v1.Event
 	56,  // 120: parley.client.v1.Conversations.conversations:type_name -> parley.client.v1.Conversation
 	94,  // 121: parley.client.v1.Records.sets:type_name -> parley.client.v1.RecordSet
-	66,  // 122: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
-	85,  // 123: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
-	97,  // 124: parley.client.v1.Page.authors:type_name -> parley.client.v1.Author
-	98,  // 125: parley.client.v1.Page.reaction_totals:type_name -> parley.client.v1.ReactionTotals
-	63,  // 126: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
-	95,  // 127: parley.client.v1.Event.files:type_name -> parley.client.v1.File
-	100, // 128: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
-	102, // 129: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
-	116, // 130: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
-	104, // 131: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
-	103, // 132: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
-	103, // 133: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
-	71,  // 134: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	107, // 135: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	89,  // 136: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	108, // 137: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	109, // 138: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	107, // 139: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
-	110, // 140: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	56,  // 141: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	112, // 142: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	113, // 143: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	113, // 144: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	114, // 145: parley.client.v1.Synced.digests:type_name -> parley.client.v1.PartDigest
-	115, // 146: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	115, // 147: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	85,  // 148: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	66,  // 149: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	66,  // 150: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	92,  // 151: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
-	99,  // 152: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
-	109, // 153: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
-	106, // 154: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	66,  // 155: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	117, // 156: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	157, // [157:157] is the sub-list for method output_type
-	157, // [157:157] is the sub-list for method input_type
-	157, // [157:157] is the sub-list for extension type_name
-	157, // [157:157] is the sub-list for extension extendee
-	0,   // [0:157] is the sub-list for field type_name
+	116, // 122: parley.client.v1.Error.text_args:type_name -> parley.client.v1.TextArg
+	66,  // 123: parley.client.v1.Page.events:type_name -> parley.client.v1.Event
+	85,  // 124: parley.client.v1.Page.threads:type_name -> parley.client.v1.Thread
+	97,  // 125: parley.client.v1.Page.authors:type_name -> parley.client.v1.Author
+	98,  // 126: parley.client.v1.Page.reaction_totals:type_name -> parley.client.v1.ReactionTotals
+	63,  // 127: parley.client.v1.Invitations.invitations:type_name -> parley.client.v1.Invitation
+	95,  // 128: parley.client.v1.Event.files:type_name -> parley.client.v1.File
+	100, // 129: parley.client.v1.Event.effect:type_name -> parley.client.v1.Effect
+	102, // 130: parley.client.v1.Bans.bans:type_name -> parley.client.v1.BannedUser
+	117, // 131: parley.client.v1.Notifications.convs:type_name -> parley.client.v1.LevelOfConv
+	104, // 132: parley.client.v1.Notifications.quiet:type_name -> parley.client.v1.QuietHours
+	103, // 133: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
+	103, // 134: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
+	71,  // 135: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
+	107, // 136: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	89,  // 137: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	108, // 138: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	109, // 139: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	107, // 140: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	110, // 141: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	56,  // 142: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	112, // 143: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	113, // 144: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	113, // 145: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	114, // 146: parley.client.v1.Synced.digests:type_name -> parley.client.v1.PartDigest
+	115, // 147: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	115, // 148: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	85,  // 149: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	66,  // 150: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	66,  // 151: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	92,  // 152: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
+	99,  // 153: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
+	109, // 154: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
+	106, // 155: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	66,  // 156: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	118, // 157: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	158, // [158:158] is the sub-list for method output_type
+	158, // [158:158] is the sub-list for method input_type
+	158, // [158:158] is the sub-list for extension type_name
+	158, // [158:158] is the sub-list for extension extendee
+	0,   // [0:158] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }
@@ -12407,7 +12488,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_edge_wire_wirepb_wire_proto_rawDesc), len(file_edge_wire_wirepb_wire_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   120,
+			NumMessages:   121,
 			NumExtensions: 0,
 			NumServices:   0,
 		},
