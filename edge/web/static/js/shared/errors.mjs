@@ -2,13 +2,15 @@
 // sentence is chosen by the error's code and by what the user was doing.
 
 import { isFinalStatus } from '../../../../client/js/uploads.mjs';
-import { t } from './i18n.mjs';
+import { fromServer, t } from './i18n.mjs';
 
 /**
  * @typedef {object} Failure an error of the client protocol, or "lost" if the connection ended first
  * @property {string} [code]
- * @property {string} [message]
+ * @property {string} [message] in the server's English, not yet explained
  * @property {string} [reason]
+ * @property {string} [text_id]
+ * @property {Record<string, string>} [text_args]
  */
 
 /**
@@ -29,7 +31,8 @@ import { t } from './i18n.mjs';
  * @property {object} [quiet]
  */
 
-/** @typedef {Record<string, string | ((request: Request, message: string) => string)>} Sentences by error code */
+/** @typedef {(request: Request, message: string, worded: string) => string} Choice worded is from wordedByServer */
+/** @typedef {Record<string, string | Choice>} Sentences by error code */
 
 const UNEXPECTED = t('Something went wrong. Please try again.');
 const TOO_MANY_PEOPLE = t('You can add up to 200 people at a time. Remove some names and try again.');
@@ -82,9 +85,9 @@ const BY_ACTION = {
   history: { not_found: t('The messages are no longer available.') },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),
-    bad_request: (request, message) => {
+    bad_request: (request, message, worded) => {
       const isUnknownKind = request.kind === 'group' && message.startsWith('kind: '); // to an earlier server
-      return isUnknownKind ? NO_GROUPS : serverSentenceOr(CHECK_NAMES)(request, message);
+      return isUnknownKind ? NO_GROUPS : worded || CHECK_NAMES;
     },
     unsupported: ({ kind }) => (kind === 'group' ? NO_GROUPS : GENERAL.unsupported),
     too_large: TOO_MANY_PEOPLE,
@@ -166,7 +169,7 @@ const BY_ACTION = {
       ?? t('Couldn’t save your profile. Remove any special characters from your name, or try another photo.'),
   },
   search: {
-    bad_request: ({ query = '' }, message) => invalidSearch(query, message),
+    bad_request: ({ query = '' }, message, worded) => worded || invalidSearch(query, message),
     too_large: t('Your search is too long. Try fewer words.'),
     unavailable: t('Search is temporarily unavailable. Try again in a moment.'),
   },
@@ -198,18 +201,20 @@ const BY_ACTION = {
  * @param {string | null} [blocked] what to say if a direct conversation rejects the request, which means a block
  * @returns {string}
  */
-export function explain({ code = '', message = '', reason }, request = {}, blocked = null) {
+export function explain(failure, request = {}, blocked = null) {
+  const { code = '', message = '', reason } = failure;
+  const worded = wordedByServer(failure);
   const action = actionOf(request);
   if (action === 'report' && reason === 'history') {
     return t('This message is temporarily unavailable. Report it later.');
   }
   const canBeAboutZone = code === 'unavailable' || (code === 'forbidden' && ZONED_ACTIONS.includes(action));
-  if (canBeAboutZone && isForUsers(message)) return message;
+  if (canBeAboutZone && worded) return worded;
   const canBeBlocked = action !== 'delete' && ['send', 'pin', 'unpin'].includes(request.t ?? '');
   if (code === 'forbidden' && blocked && canBeBlocked) return blocked;
-  if (code === 'forbidden' && RESTRICTED_ACTIONS.includes(action) && isForUsers(message)) return message;
+  if (code === 'forbidden' && RESTRICTED_ACTIONS.includes(action) && worded) return worded;
   const sentence = BY_ACTION[action]?.[code] ?? GENERAL[code] ?? UNEXPECTED;
-  return typeof sentence === 'function' ? sentence(request, message) : sentence;
+  return typeof sentence === 'function' ? sentence(request, message, worded) : sentence;
 }
 
 /**
@@ -218,9 +223,9 @@ export function explain({ code = '', message = '', reason }, request = {}, block
  * @param {Failure} failure
  * @returns {string}
  */
-export function explainAccount({ code = '', message = '' }) {
-  if (isForUsers(message)) return message;
-  return (code !== 'not_found' && GENERAL[code]) || UNEXPECTED;
+export function explainAccount(failure) {
+  const { code = '' } = failure;
+  return wordedByServer(failure) || (code !== 'not_found' && GENERAL[code]) || UNEXPECTED;
 }
 
 /**
@@ -252,10 +257,12 @@ export function explainDisconnect({ offline, code }) {
  * @param {string} method of the request
  * @param {number} status of the response
  * @param {string} message
+ * @param {Pick<Failure, 'text_id' | 'text_args'>} [text] identifies the message
  * @returns {string}
  */
-export function explainUpload(method, status, message) {
-  if (isForUsers(message)) return message;
+export function explainUpload(method, status, message, text = {}) {
+  const worded = wordedByServer({ ...text, message });
+  if (worded) return worded;
   switch (status) {
     case 400:
       return method === 'PATCH' // the server checks the content when all of it has arrived
@@ -279,12 +286,20 @@ export function explainUpload(method, status, message) {
 const isForUsers = (message) => message.endsWith('.') && !/^[\w-]+: /.test(message);
 
 /**
+ * Returns the server's message in the user's language, or "" unless it is written for users.
+ * @param {Failure} failure
+ */
+function wordedByServer({ message = '', text_id: id, text_args: args }) {
+  return isForUsers(message) ? fromServer(message, id, args) : '';
+}
+
+/**
  * For a code with several causes, prefers the server's message if that is written for users.
  * @param {string} fallback
- * @returns {(request: Request, message: string) => string}
+ * @returns {Choice}
  */
 function serverSentenceOr(fallback) {
-  return (_, message) => (isForUsers(message) ? message : fallback);
+  return (_request, _message, worded) => worded || fallback;
 }
 
 /**
@@ -328,7 +343,6 @@ export const placesIn = (query) => [...query.matchAll(FILTER)].filter(([, name])
  * @param {string} message
  */
 function invalidSearch(query, message) {
-  if (isForUsers(message)) return message;
   if (message.startsWith('time_zone: ')) return t('Couldn’t search by date. Check your device’s time zone.');
   const filters = [...query.matchAll(FILTER)].map(([, name, quoted, bare]) => [name.toLowerCase(), quoted ?? bare]);
   for (const [name, value] of filters) {

@@ -3,6 +3,8 @@
 import { explainAccount } from '../shared/errors.mjs';
 import { transfer } from '../shared/transfer.mjs';
 
+/** @import { Failure } from '../shared/errors.mjs' */
+
 const TIMEOUT = 30_000; // ms; registration waits for all regions
 const MAX_REPEATS = 20; // while the server is too busy to check a password: about two minutes
 
@@ -20,9 +22,9 @@ const MAX_REPEATS = 20; // while the server is too busy to check a password: abo
 
 /** A failed request. The message is a sentence for the user. */
 export class AccountError extends Error {
-  /** @param {{code?: string, field?: string, detail?: string, reason?: string, retry_ms?: number}} problem */
-  constructor({ code = '', field = '', detail = '', reason = '', retry_ms: delay = 0 }) {
-    super(explainAccount({ code, message: detail }));
+  /** @param {Failure & {field?: string, detail?: string, retry_ms?: number}} problem */
+  constructor({ code = '', field = '', detail = '', reason = '', retry_ms: delay = 0, text_id, text_args }) {
+    super(explainAccount({ code, message: detail, text_id, text_args }));
     this.code = code;
     /** The part of the request that was rejected, or "". */
     this.field = field;
