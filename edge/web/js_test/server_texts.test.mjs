@@ -6,7 +6,7 @@ import { RequestError } from '../../client/js/connection.mjs';
 import { Upload } from '../../client/js/uploads.mjs';
 import { explain, explainUpload } from '../static/js/shared/errors.mjs';
 import { useLanguage } from '../static/js/shared/i18n.mjs';
-import { AccountError } from '../static/js/state/accounts.mjs';
+import { AccountError, deviceLabel } from '../static/js/state/accounts.mjs';
 
 // Japanese sentences don't end with a period, which is what marks the server's English as written for users.
 useLanguage({
@@ -16,6 +16,7 @@ useLanguage({
     password_too_long_other: '{count} 文字以内にしてください。',
     file_too_large_mb: '上限は {size} MB です。',
     search_too_broad: '検索結果が多すぎます。',
+    '{browser} on {system}': '{system} の {browser}',
   },
 });
 
@@ -50,4 +51,9 @@ test('the error of an upload is translated', async () => {
   });
   await upload.ended;
   assert.equal(upload.problem, '上限は 5 MB です。');
+});
+
+test('the name of a device is translated, unless its user has chosen it', () => {
+  assert.equal(deviceLabel('Samsung Internet on Android'), 'Android の Samsung Internet');
+  assert.equal(deviceLabel('Laptop on loan'), 'Laptop on loan');
 });
