@@ -38,5 +38,5 @@ async function fetchBlob(path, token) {
   } catch {
     throw new Error(t('The download was interrupted. Try again.'));
   }
-  throw new Error(explainAccount({ code: problem.code, message: problem.detail }));
+  throw new Error(explainAccount({ ...problem, message: problem.detail }));
 }

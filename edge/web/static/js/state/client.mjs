@@ -638,9 +638,10 @@ export class Client {
     }
   }
 
-  #error(c, { code, message, conv }) {
+  #error(c, failure) {
+    const { code, conv } = failure;
     if (code === 'not_found' && conv && !c) return; // a deleted room
     if (code === 'not_found' && c) c.member = false; // removed while this tab was away
-    else if (code !== 'rate_limited') this.on.notice(explain({ code, message }));
+    else if (code !== 'rate_limited') this.on.notice(explain(failure));
   }
 }

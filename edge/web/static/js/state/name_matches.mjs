@@ -17,8 +17,10 @@ const MOST = 8; // people offered
  * @param {string[]} names in that request
  * @returns {Promise<{name: string, people: Person[], message: string} | null>}
  */
-export async function nameMatches(client, { reason, message }, names) {
-  const name = reason === 'name' && names.find((typed) => message.includes(`"${typed}"`));
+export async function nameMatches(client, { reason, message, text_args: args }, names) {
+  // A message without arguments is from an earlier server, and so in English.
+  const isNamed = (/** @type {string} */ typed) => (args ? typed === args.name : message.includes(`"${typed}"`));
+  const name = reason === 'name' && names.find(isNamed);
   if (!name) return null;
 
   /** @type {Person[]} */
