@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -23,7 +24,7 @@ type FileError struct {
 	Detail string
 	// TextID and TextArgs identify Detail for translation, as in wire.Error.
 	TextID   string
-	TextArgs map[string]string
+	TextArgs wire.TextArgs
 }
 
 // Error returns the code and the server's explanation.
@@ -182,7 +183,7 @@ func (c *Client) askWithToken(
 		Code:     problem.Code,
 		Detail:   problem.Detail,
 		TextID:   problem.TextID,
-		TextArgs: problem.TextArgs,
+		TextArgs: wire.NewTextArgs(problem.TextArgs),
 	}
 
 	if (answer.StatusCode >= http.StatusInternalServerError && answer.StatusCode != http.StatusNotImplemented) ||

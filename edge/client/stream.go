@@ -135,7 +135,7 @@ func (s *eventStream) open(hello []byte) error {
 		Message:  problem.Detail,
 		RetryMS:  problem.RetryMS,
 		TextID:   problem.TextID,
-		TextArgs: problem.TextArgs,
+		TextArgs: wire.NewTextArgs(problem.TextArgs),
 	})
 	return nil
 }

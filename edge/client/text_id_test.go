@@ -23,6 +23,12 @@ func TestFileErrorHasItsTextID(t *testing.T) {
 		var refusal *FileError
 		require.ErrorAs(t, err, &refusal)
 		require.Equal(t, "file_pinned_to_zone", refusal.TextID)
-		require.Equal(t, map[string]string{"zone": "eu"}, refusal.TextArgs)
+		require.Equal(t, map[string]string{"zone": "eu"}, refusal.TextArgs.Values())
 	})
 }
+
+// Released programs may compare errors, or use them as keys.
+var (
+	_ map[FileError]bool
+	_ map[wire.Error]bool
+)

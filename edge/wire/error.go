@@ -1,10 +1,6 @@
 package wire
 
-import (
-	"errors"
-	"maps"
-	"slices"
-)
+import "errors"
 
 // Error codes of the protocol.
 const (
@@ -55,25 +51,4 @@ func (f *Error) Is(target error) bool {
 // Retryable reports whether the same request may succeed after RetryMS.
 func (f *Error) Retryable() bool {
 	return f.Code == CodeRateLimited || f.Code == CodeUnavailable
-}
-
-func appendTextArgs(dst []byte, args map[string]string) []byte {
-	start := len(dst)
-	for _, name := range slices.Sorted(maps.Keys(args)) {
-		dst = appendString(append(dst, ','), name)
-		dst = appendString(append(dst, ':'), args[name])
-	}
-	return endObject(dst, start)
-}
-
-// textArgs reads an optional object with a string for each placeholder.
-func (r *reader) textArgs(name string) map[string]string {
-	var args map[string]string
-	for key, value := range elements(r.container(name, r.opt(name), '{')) {
-		if args == nil {
-			args = make(map[string]string)
-		}
-		args[unquote(key)] = r.text(name, value, anySize)
-	}
-	return args
 }

@@ -1535,7 +1535,7 @@ type Error struct {
 	// ID is missing or unknown.
 	TextID string
 	// The values of the placeholders in the sentence that `text_id` identifies, by name.
-	TextArgs map[string]string
+	TextArgs TextArgs
 }
 
 // Type returns "error".

@@ -353,7 +353,7 @@ func serverFrames() []ServerFrame {
 		&Conversation{Re: 3, ID: convA, Kind: event.ConvDM, MemberCount: 2, Head: curA, HiddenUpto: curA},
 		&Error{
 			Re: 2, Code: CodeForbidden, Message: "Rooms in the eu zone can't be stored in us-east.",
-			TextID: "zone_excludes_region", TextArgs: map[string]string{"zone": "eu", "region": "us-east"},
+			TextID: "zone_excludes_region", TextArgs: NewTextArgs(map[string]string{"zone": "eu", "region": "us-east"}),
 		},
 	}
 }

@@ -59,7 +59,7 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 		header.Set("Retry-After", strconv.FormatInt((e.RetryMS+999)/1000, 10))
 	}
 
-	textID, textArgs := e.TextID, e.TextArgs
+	textID, textArgs := e.TextID, e.TextArgs.Values()
 	if textID == "" { // it isn't from a frame, or an earlier version has written that
 		textID, textArgs = sentence.Identify(e.Message)
 	}

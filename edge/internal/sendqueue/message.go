@@ -102,8 +102,10 @@ func withTextID(f wire.ServerFrame) wire.ServerFrame {
 		return f
 	}
 
+	id, args := sentence.Identify(e.Message)
 	identified := *e // sessions may share it
-	identified.TextID, identified.TextArgs = sentence.Identify(e.Message)
+	identified.TextID = id
+	identified.TextArgs = wire.NewTextArgs(args)
 	return &identified
 }
 

@@ -35,7 +35,7 @@ server:
         type: object
         keys: string
         values: string
-        go: map[string]string
+        go: TextArgs
         proto: repeated TextArg
         read: r.textArgs($name)
         write: appendTextArgs
