@@ -281,7 +281,11 @@ test('a page that had to wait to close a notification leaves a newer one of the 
 });
 
 test('notifications are in the language of the stored catalog, and a name doesn’t decide their direction', async () => {
-  const texts = { 'New message': 'Neue Nachricht', '{count} new messages_other': '{count} neue Nachrichten' };
+  const texts = {
+    'New message': 'Neue Nachricht',
+    '{count} new messages_other': '{count} neue Nachrichten',
+    push_message_deleted: 'Gelöscht',
+  };
   const stored = new Map([['/catalog', JSON.stringify({ language: 'de', texts })]]);
   const worker = startWorker([], () => {}, undefined, stored);
   const bodyOf = async (content) => {
@@ -291,5 +295,6 @@ test('notifications are in the language of the stored catalog, and a name doesn�
   assert.equal(await bodyOf({}), 'Neue Nachricht');
   assert.equal(await bodyOf({ count: 3 }), '3 neue Nachrichten');
   assert.equal(await bodyOf({ call: 'missed' }), 'Missed call');
+  assert.equal(await bodyOf({ text: 'Deleted', text_id: 'push_message_deleted' }), 'Gelöscht');
   assert.equal(await bodyOf({ title: 'Tea', from: 'أحمد', text: 'OK?' }), '\u2068أحمد\u2069: OK?');
 });

@@ -159,13 +159,15 @@ addEventListener('push', (event) => {
 
 /**
  * The fields of a push that decide how it is handled. docs/reference/protocol.md has the others.
- * @typedef {{conv: string, event: string, thread?: string, order?: string, call?: string, silent?: boolean}} Push
+ * @typedef {{conv: string, event: string, thread?: string, order?: string, call?: string, silent?: boolean,
+ *   text?: string, text_id?: string}} Push
  */
 
 /** @param {Push} content */
 async function handlePush(content) {
   const ringing = await navigator.locks.request(`push ${content.conv}`, async () => {
     catalog = await storedCatalog().catch(() => undefined);
+    content.text = catalog?.texts[content.text_id] || content.text; // if the server has worded it
     const { isOutdated, isBacklog } = await noteOrder(content).catch(() => ({})); // the storage may be full
     if (isOutdated) await showAgain(content);
     else if (content.call === 'ringing') return ring(content);
@@ -297,16 +299,9 @@ function bodyOf({ title, from, text, thread, count, call }) {
 const t = (english, values) => fill(catalog?.texts[english] || english, values);
 
 function plural(count, one, other, values) {
-  return fill(pluralForm(other, count) || (count === 1 ? one : other), { count, ...values });
-}
-
-function fromServer(english, id, values = {}) {
-  return fill(pluralForm(id, Number(values.count)) || catalog?.texts[id] || '', values) || english;
-}
-
-function pluralForm(key, count) {
-  if (!catalog) return '';
-  return catalog.texts[`${key}_${new Intl.PluralRules(catalog.language).select(count)}`] || catalog.texts[`${key}_other`];
+  const form = catalog && new Intl.PluralRules(catalog.language).select(count);
+  const translated = catalog?.texts[`${other}_${form}`] || catalog?.texts[`${other}_other`];
+  return fill(translated || (count === 1 ? one : other), { count, ...values });
 }
 
 function fill(text, values = {}) {
