@@ -20,7 +20,7 @@ useLanguage({
     '{browser} on {system}': '{browser} unter {system}',
   },
 });
-const { deviceLabel } = await import('../static/js/e2e/device_names.mjs');
+const { deviceLabel } = await import('../static/js/shared/device_label.mjs');
 const { Keyring } = await import('../static/js/e2e/keyring.mjs');
 const { withTranslatedErrors } = await import('../static/js/e2e/sentences.mjs');
 const { Vault } = await import('../static/js/e2e/vault.mjs');

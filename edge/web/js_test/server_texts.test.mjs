@@ -6,7 +6,8 @@ import { RequestError } from '../../client/js/connection.mjs';
 import { Upload } from '../../client/js/uploads.mjs';
 import { explain, explainUpload } from '../static/js/shared/errors.mjs';
 import { useLanguage } from '../static/js/shared/i18n.mjs';
-import { AccountError, deviceLabel } from '../static/js/state/accounts.mjs';
+import { deviceLabel } from '../static/js/shared/device_label.mjs';
+import { AccountError } from '../static/js/state/accounts.mjs';
 
 // Japanese sentences don't end with a period, which is what marks the server's English as written for users.
 useLanguage({

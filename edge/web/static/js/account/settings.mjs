@@ -3,6 +3,7 @@
 import { h } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { isolate, rich, t } from '../shared/i18n.mjs';
+import { deviceLabel } from '../shared/device_label.mjs';
 import { call } from '../state/accounts.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { field, twice } from '../dialogs/controls.mjs';
@@ -219,7 +220,8 @@ class AccountDialog {
   }
 
   /** @param {Item[]} devices */
-  #drawDevices(devices) {
+  #drawDevices(stored) {
+    const devices = stored.map((device) => ({ ...device, name: deviceLabel(device.name) }));
     const signOut = async (/** @type {Item} */ { id, name }) => {
       const path = `/v1/account/devices/${encodeURIComponent(id)}`;
       const { pending } = await call('DELETE', path, { token: this.#token });

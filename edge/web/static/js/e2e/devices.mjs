@@ -4,7 +4,7 @@ import { h, Rows, setText } from '../shared/dom.mjs';
 import { when } from '../shared/format.mjs';
 import { plural, rich, t } from '../shared/i18n.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
-import { deviceLabel } from './device_names.mjs';
+import { deviceLabel } from '../shared/device_label.mjs';
 import { betaNote, button, codeBlock, confirmed } from './parts.mjs';
 import { inListOrder, removeDevice } from './removal.mjs';
 import { enterEarlierCode } from './rescue.mjs';

@@ -3,7 +3,7 @@
 
 import { when } from '../shared/format.mjs';
 import { t, tAs } from '../shared/i18n.mjs';
-import { deviceLabel } from './device_names.mjs';
+import { deviceLabel } from '../shared/device_label.mjs';
 import { confirmed, listOf, memberList } from './parts.mjs';
 import { withTranslatedErrors } from './sentences.mjs';
 

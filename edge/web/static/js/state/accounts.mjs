@@ -1,14 +1,12 @@
 // Requests about built-in accounts. They go over HTTP to the page's own host, which has the session cookie.
 
 import { explainAccount } from '../shared/errors.mjs';
-import { t } from '../shared/i18n.mjs';
 import { transfer } from '../shared/transfer.mjs';
 
 /** @import { Failure } from '../shared/errors.mjs' */
 
 const TIMEOUT = 30_000; // ms; registration waits for all regions
 const MAX_REPEATS = 20; // while the server is too busy to check a password: about two minutes
-const DEVICE_NAME = /^(Chrome|Edge|Firefox|Opera|Safari|Samsung Internet) on (\w+)$/;
 
 /**
  * @typedef {object} Link what a one-time link or an invitation is for
@@ -95,13 +93,3 @@ async function callOnce(method, path, { body, token, proof }) {
  * @returns {Promise<Link>}
  */
 export const describeLink = (link) => call('POST', '/v1/login/link', { body: { link } });
-
-/**
- * Translates the name of a device, unless its user has chosen it. The server stores a name such as "Firefox on Linux".
- * @param {string} name
- */
-export function deviceLabel(name) {
-  const [, browser, system] = DEVICE_NAME.exec(name) ?? [];
-  if (browser) return t('{browser} on {system}', { browser, system });
-  return name === 'Unknown device' ? t('Unknown device') : name;
-}
