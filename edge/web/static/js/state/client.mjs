@@ -13,6 +13,7 @@ import { Drafts } from './drafts.mjs';
 import { Effects, lacksMembers, LISTED } from './effects.mjs';
 import { Encrypted, isEncrypted, ScreenedConnection } from './encrypted.mjs';
 import { explain } from '../shared/errors.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Files } from './files.mjs';
 import { Forwards } from './forwards.mjs';
 import { Log } from './log.mjs';
@@ -329,7 +330,7 @@ export class Client {
   async forward(c, { id, text, files, forwarded, event }, conv) {
     const message = { conv, text, files, forwarded: forwarded || event.from };
     if (isEncrypted(conv)) message.files = await (await this.encrypted.load()).files.copy(c.id, files, conv);
-    else if (c.isEncrypted) throw new Error('This message can only be forwarded to encrypted conversations.');
+    else if (c.isEncrypted) throw new Error(t('This message can only be forwarded to encrypted conversations.'));
     else message.forward = { conv: c.id, ref: id };
     const lacksOriginal = message.forward && this.forwards.isAwaited(message.forward);
     const item = this.outbox.add(message, { lacksOriginal });

@@ -1,6 +1,7 @@
 // Conversation: one conversation as this tab knows it.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { t } from '../shared/i18n.mjs';
 import { describeCall, endsAnswered, isCall } from './calls.mjs';
 import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
@@ -263,17 +264,19 @@ export class Conversation {
 
   /** Returns the name of a room, or the names of the other people in a direct conversation. */
   title(me, nameOf = (user) => user) {
-    if (!this.direct) return this.name || 'Untitled room';
-    if (this.isUnidentified) return 'Encrypted conversation';
+    if (!this.direct) return this.name || t('Untitled room');
+    if (this.isUnidentified) return t('Encrypted conversation');
     const names = this.people.filter(({ user }) => user !== me).map(({ user }) => nameOf(user));
-    return names.sort((a, b) => a.localeCompare(b)).join(', ') || 'Notes to self';
+    return names.sort((a, b) => a.localeCompare(b)).join(', ') || t('Notes to self');
   }
 
   // refusal says why nothing can be written in a direct conversation; null for others.
   refusal(me) {
     const other = this.other(me);
     if (!other?.user) return null;
-    return this.blocked ? `You blocked ${other.user}. Unblock them to continue.` : `${other.user} can’t receive messages from you.`;
+    return this.blocked
+      ? t('You blocked {name}. Unblock them to continue.', { name: other.user })
+      : t('{name} can’t receive messages from you.', { name: other.user });
   }
 
   /** Whether this user is an owner of the room. */

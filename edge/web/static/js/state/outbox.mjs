@@ -8,6 +8,7 @@
 // An edit of an unsent message refers to it by its key, and waits for its ID. It never changes the message's own text,
 // which this or another tab may have sent already.
 
+import { t } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
 
 const MOST = 500;
@@ -208,7 +209,9 @@ export class Outbox {
   }
 
   add({ conv, kind = 'message', text, ref, thread, inThread, mentions, files, forward, forwarded, target }, more = {}) {
-    if (this.items.length >= MOST) throw new Error('Too many messages are waiting to be sent. Try again once they’ve gone through.');
+    if (this.items.length >= MOST) {
+      throw new Error(t('Too many messages are waiting to be sent. Try again once they’ve gone through.'));
+    }
     const item = { key: this.uuid(), conv, kind, text, ref, thread, inThread, mentions, files, forward, forwarded, target, at: this.date(), n: (this.items.at(-1)?.n ?? 0) + 1, state: 'queued', tried: 0, left: null, error: '' };
     this.items.push(item);
     this.change(item, more);
@@ -225,11 +228,12 @@ export class Outbox {
     for (const item of this.items) {
       if (item.state !== 'queued' || busy.has(item.conv) || now < (this.heldConvs.get(item.conv) ?? 0)) continue;
       if (item.tried && date - item.tried > REMEMBERED) {
-        Object.assign(item, { state: 'failed', tried: 0, error: 'An earlier attempt may have gone through. Check before you retry.' });
+        const error = t('An earlier attempt may have gone through. Check before you retry.');
+        Object.assign(item, { state: 'failed', tried: 0, error });
         continue;
       }
       if (unsentKey(item.ref) && !this.has(unsentKey(item.ref))) { // another tab has sent or discarded its message
-        Object.assign(item, { state: 'failed', error: 'The message changed in another tab. Edit it again.' });
+        Object.assign(item, { state: 'failed', error: t('The message changed in another tab. Edit it again.') });
         continue;
       }
       if (item !== this.#next(item.conv)) continue;

@@ -5,6 +5,7 @@
 // reactions, so those are loaded instead.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
+import { t } from '../shared/i18n.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { reactionOf } from './items.mjs';
 import { idOf } from './log.mjs';
@@ -306,7 +307,7 @@ export class Reactions {
   #loadPage(c, message, frame) {
     const request = this.#client.request({ ...frame, limit: PAGE, before: message.moreReactions?.before });
     return c.log.during(request, ({ events, more, current }, crossed) => {
-      if (!current) throw new Error('Couldn’t load more reactions. Try again later.');
+      if (!current) throw new Error(t('Couldn’t load more reactions. Try again later.'));
 
       const ids = new Set(events.map(idOf));
       const removals = crossed.filter(({ ref }) => ids.has(ref));

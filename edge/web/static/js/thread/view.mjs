@@ -3,7 +3,7 @@
 import { Announcer } from '../views/announcer.mjs';
 import { isLookingAt } from '../views/attention.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
-import { count, unavailable } from '../shared/format.mjs';
+import { plural, t, tAs } from '../shared/i18n.mjs';
 import { arrange } from '../state/items.mjs';
 import { Keys } from '../views/keys.mjs';
 import { Thread } from '../state/replies.mjs';
@@ -18,8 +18,20 @@ const AT_END = 48; // px from the end that count as being there
 const MAX_LOADED = 2000; // events that are loaded without a click, to reach a linked or an unread reply
 const EDGE = 20; // px at the top and the bottom of the view in which a reply doesn't count as seen
 
-/** @param {{direct: boolean}} c */
-const destinationOf = (c) => (c.isOneToOne ? 'as a direct message' : `to the ${c.isGroup ? 'group' : 'room'}`);
+const SOME_UNAVAILABLE = t('Some messages in this thread are temporarily unavailable. We’ll keep trying.');
+const NEWER_UNAVAILABLE = t('Some newer replies are temporarily unavailable. We’ll keep trying.');
+
+/** @param {{isOneToOne: boolean, isGroup: boolean}} c */
+function alsoSendLabel(c) {
+  if (c.isOneToOne) return t('Also send as a direct message');
+  return c.isGroup ? t('Also send to the group') : t('Also send to the room');
+}
+
+/** @param {{isOneToOne: boolean, isGroup: boolean}} c */
+function alsoSentLabel(c) {
+  if (c.isOneToOne) return t('Also sent as a direct message');
+  return c.isGroup ? t('Also sent to the group') : t('Also sent to the room');
+}
 
 export class ThreadView {
   // place is the element in which it is shown. on is what draw needs (view_message.mjs), write(user) and close().
@@ -35,7 +47,8 @@ export class ThreadView {
     this.later = h('button', { class: 'link', type: 'button', onclick: () => this.thread.next() });
     this.state = h('p', { class: 'edge', role: 'status' });
     this.laterState = h('p', { class: 'later-edge', role: 'status' });
-    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Replies', tabindex: 0, onscroll: () => this.#scrolled() },
+    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': t('Replies'),
+      tabindex: 0, onscroll: () => this.#scrolled() },
       this.more, this.state, this.list, this.laterState, this.later);
     this.blockedJump = new BlockedJumpView(this.scroller, (id) => this.show(this.conversation, this.thread.id, id));
     this.missed = new MissedView({
@@ -53,7 +66,7 @@ export class ThreadView {
     this.choice = h('label', { class: 'also-send' }, this.alsoSend, h('span', {}));
     this.composer = new ComposerView(client, store, {
       id: 'reply',
-      label: 'Reply',
+      label: tAs('noun', 'Reply'),
       staysInThread: () => client.threads.isSupported && !this.alsoSend.checked,
       sent: () => {
         this.alsoSend.checked = false;
@@ -65,12 +78,12 @@ export class ThreadView {
     this.composer.el.append(this.choice);
     this.actions = new Actions(client, store, this);
     const showInRoom = () => on.go(this.conversation.id, this.thread.id);
-    this.where = h('button', { class: 'link', type: 'button', title: 'View in conversation', onclick: showInRoom });
+    this.where = h('button', { class: 'link', type: 'button', title: t('View in conversation'), onclick: showInRoom });
     const follow = () => client.threads.follow(this.conversation, this.thread.id, !this.thread.mark.following);
     this.follow = h('button', { class: 'secondary follow', type: 'button', onclick: follow });
-    this.el = h('aside', { class: 'thread', 'aria-label': 'Thread' },
+    this.el = h('aside', { class: 'thread', 'aria-label': t('Thread') },
       h('header', { onkeydown: ({ key }) => key === 'Escape' && on.close() },
-        h('h2', {}, 'Thread'), this.where, this.follow, iconButton('close', 'Close thread', on.close)),
+        h('h2', {}, t('Thread')), this.where, this.follow, iconButton('close', t('Close thread'), on.close)),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.missed.status, this.scroller, this.jump, this.announcer.el),
       this.blockedJump.el,
@@ -145,7 +158,7 @@ export class ThreadView {
     this.items = threadItems(client, thread);
     for (const item of this.items) if (item.replyTo === id) item.replyTo = undefined; // the list itself says so
     // Where all replies went to the room, as those of earlier clients do, none needs a label.
-    const sharedLabel = this.items.some(({ event }) => event.in_thread) && `Also sent ${destinationOf(c)}`;
+    const sharedLabel = this.items.some(({ event }) => event.in_thread) && alsoSentLabel(c);
     this.context = { ...context, thread: id, sharedLabel };
     if (log.loaded && (this.wanted || !this.stick || !isLookingAt(this.el))) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
@@ -168,23 +181,25 @@ export class ThreadView {
     setText(this.where, client.title(c));
     this.where.classList.toggle('encrypted', c.isEncrypted);
     this.follow.hidden = !threads.isSupported || !c.member || !(following || isCurrent);
-    setText(this.follow, following ? 'Unfollow' : 'Follow');
-    this.follow.title = following ? 'Turn off notifications for replies' : 'Get notified about new replies';
+    setText(this.follow, following ? t('Unfollow') : t('Follow'));
+    this.follow.title = following ? t('Turn off notifications for replies') : t('Get notified about new replies');
     this.choice.hidden = !threads.isSupported;
-    setText(this.choice.lastChild, `Also send ${destinationOf(c)}`);
+    setText(this.choice.lastChild, alsoSendLabel(c));
     const isOnline = client.connection.state === 'online';
     const isWhole = log.loaded && !log.more;
-    const missing = log.loaded ? 'Earlier replies' : 'Replies';
-    if (error) setText(this.state, `Couldn’t load this thread. ${error}`);
-    else if (!isOnline && !isWhole) setText(this.state, `${missing} will load when you’re back online.`);
-    else if (log.lacksOlder) setText(this.state, unavailable('Some messages in this thread'));
-    else if (isWhole && this.items.length === 0) setText(this.state, 'The messages are no longer available.');
-    else setText(this.state, log.loaded ? '' : 'Loading…');
+    const offline = log.loaded
+      ? t('Earlier replies will load when you’re back online.')
+      : t('Replies will load when you’re back online.');
+    if (error) setText(this.state, `${t('Couldn’t load this thread.')} ${error}`);
+    else if (!isOnline && !isWhole) setText(this.state, offline);
+    else if (log.lacksOlder) setText(this.state, SOME_UNAVAILABLE);
+    else if (isWhole && this.items.length === 0) setText(this.state, t('The messages are no longer available.'));
+    else setText(this.state, log.loaded ? '' : t('Loading…'));
     this.more.hidden = !isOnline || isWhole || log.lacksOlder || (!log.loaded && !error);
-    setText(this.more, error ? 'Retry' : 'Show earlier replies');
-    setText(this.laterState, log.lacksNewer ? unavailable('Some newer replies') : '');
+    setText(this.more, error ? t('Retry') : t('Show earlier replies'));
+    setText(this.laterState, log.lacksNewer ? NEWER_UNAVAILABLE : '');
     this.later.hidden = !isOnline || !log.ahead || log.lacksNewer;
-    setText(this.later, error ? 'Retry' : 'Show later replies');
+    setText(this.later, error ? t('Retry') : t('Show later replies'));
   }
 
   /** Returns the rows: the messages, the number of replies below the first one, and a line above the new ones. */
@@ -198,11 +213,12 @@ export class ThreadView {
     };
     const replies = this.items.filter(({ type, id, deleted }) => type === 'message' && id !== root && !deleted).length;
     const first = rows.findIndex(({ id }) => id === root);
-    const total = replies > 0 ? count(replies, 'reply', 'replies') : 'No replies yet';
+    const total = replies > 0 ? plural(replies, '{count} reply', '{count} replies') : t('No replies yet');
     const isPart = log.ahead || log.more;
-    if (first >= 0 && log.loaded) addLine(first + 1, 'reply-count', isPart ? `${replies}+ replies` : total);
+    const minimum = plural(replies, '{count}+ replies', '{count}+ replies');
+    if (first >= 0 && log.loaded) addLine(first + 1, 'reply-count', isPart ? minimum : total);
     const news = this.firstNew ? rows.findIndex(({ id }) => id === this.firstNew) : -1;
-    if (news >= 0) addLine(news, 'new', 'New replies');
+    if (news >= 0) addLine(news, 'new', t('New replies'));
     return rows;
   }
 
@@ -244,7 +260,9 @@ export class ThreadView {
     const below = unseen.filter(({ id }) => isBelow(id)).length;
     const isCounted = below > 0 && !thread.log.ahead;
     this.jump.hidden = this.stick;
-    setText(this.jump.lastChild, isCounted ? count(below, 'new reply', 'new replies') : 'Jump to latest');
+    setText(this.jump.lastChild, isCounted
+      ? plural(below, '{count} new reply', '{count} new replies')
+      : t('Jump to latest'));
   }
 
   toEnd() {
@@ -295,7 +313,7 @@ export class ThreadView {
       return;
     }
     if (!row) {
-      this.client.on.notice('Couldn’t find this reply. It may be further up, or may have been deleted.');
+      this.client.on.notice(t('Couldn’t find this reply. It may be further up, or may have been deleted.'));
       return;
     }
     row.scrollIntoView({ block: 'center' });

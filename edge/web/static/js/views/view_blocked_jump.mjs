@@ -1,6 +1,7 @@
 // The bar above a composer that says that a linked message is unavailable, and leads to it once it is back.
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 /** @import { BlockedJump } from '../state/blocked_jump.mjs' */
 
@@ -29,8 +30,8 @@ export class BlockedJumpView {
       if (blockedJump) onJump(blockedJump.id);
     };
 
-    this.#jump = h('button', { class: 'link', type: 'button', hidden: true, onclick: jump }, 'Jump to message');
-    this.#dismiss = iconButton('close', 'Dismiss', close, { hidden: true });
+    this.#jump = h('button', { class: 'link', type: 'button', hidden: true, onclick: jump }, t('Jump to message'));
+    this.#dismiss = iconButton('close', t('Dismiss'), close, { hidden: true });
     this.el = h('div', { class: 'blocked-jump' }, this.#text, this.#jump, this.#dismiss);
   }
 
@@ -40,7 +41,9 @@ export class BlockedJumpView {
     this.#owner = owner;
     blockedJump?.retryMissing();
 
-    const text = blockedJump?.isReady ? 'That message is available again.' : 'That message is temporarily unavailable.';
+    const text = blockedJump?.isReady
+      ? t('That message is available again.')
+      : t('That message is temporarily unavailable.');
     setText(this.#text, blockedJump ? text : '');
     this.el.classList.toggle('shown', Boolean(blockedJump));
     this.#jump.hidden = !blockedJump?.isReady;

@@ -4,7 +4,8 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { Announcer } from './announcer.mjs';
 import { isLookingAt } from './attention.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
-import { count, day, unavailable, when, writing } from '../shared/format.mjs';
+import { day, when, writing } from '../shared/format.mjs';
+import { isolate, plural, t, tAs } from '../shared/i18n.mjs';
 import { Keys } from './keys.mjs';
 import { arrange, listed } from '../state/items.mjs';
 import { compare, idOf } from '../state/log.mjs';
@@ -34,6 +35,14 @@ const FEW_ROWS = 100; // more of them fill any window
 const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
 
+const NOT_A_MEMBER = t('You’re no longer a member. You can read these messages until you close or reload the page.');
+const LOADS_ONLINE = t('Messages will load when you’re back online.');
+const BEGINNING = t('This is the beginning of the conversation.');
+const UNAVAILABLE = t('Messages are temporarily unavailable. We’ll keep trying.');
+const SOME_UNAVAILABLE = t('Some messages are temporarily unavailable. We’ll keep trying.');
+const OLDER_UNAVAILABLE = t('Older messages are temporarily unavailable. We’ll keep trying.');
+const NEWER_UNAVAILABLE = t('Some newer messages are temporarily unavailable. We’ll keep trying.');
+
 export class ConversationView {
   constructor(client, store, { callButtons, loadThread, onBack, onDetails, onGo, onThread, onSearch, onVisit, onWrite }) {
     Object.assign(this, { client, store, write: onWrite });
@@ -43,17 +52,18 @@ export class ConversationView {
     this.title = h('h2', { dir: 'auto' });
     this.about = h('span', {});
     this.where = h('span', { class: 'net' });
-    this.topic = h('span', { class: 'topic', dir: 'auto' });
+    this.topic = h('span', { class: 'topic', dir: 'auto', lang: '' });
     this.zone = h('span', { class: 'zone', hidden: true });
     this.retention = h('span', { class: 'retention', hidden: true });
     this.badge = h('span', { class: 'badge', hidden: true });
     this.subtitle = h('p', { class: 'meta' }, this.badge, this.zone, this.retention, this.about, this.topic, this.where);
-    this.people = iconButton('people', 'Members', () => onDetails('members'), { class: 'show-members' });
-    this.details = iconButton('info', 'Details', () => onDetails('about'));
-    this.mute = iconButton('bell', 'Mute', () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
+    this.people = iconButton('people', t('Members'), () => onDetails('members'), { class: 'show-members' });
+    this.details = iconButton('info', t('Details'), () => onDetails('about'));
+    this.mute = iconButton('bell', tAs('notifications', 'Mute'),
+      () => chooseLevel(client, this.conversation, this.mute), { class: 'mute' });
     this.unreadThreads = new UnreadThreadsView(client, onThread);
-    this.find = iconButton('search', 'Search this conversation', onSearch);
-    this.pins = iconButton('pin', 'Pinned messages', () => onDetails('pins'), { class: 'show-pins' });
+    this.find = iconButton('search', t('Search this conversation'), onSearch);
+    this.pins = iconButton('pin', t('Pinned messages'), () => onDetails('pins'), { class: 'show-pins' });
     this.places = new Map(); // conversation -> {id, top}: the message at which the user has left it
     this.wanted = null; // what is to be brought into view: {new: true}, {id, top} or {message}
     this.edge = h('div', { class: 'edge', role: 'status' });
@@ -63,18 +73,28 @@ export class ConversationView {
     this.outage = h('p', { class: 'outage', role: 'status' });
     this.announcer = new Announcer();
     // Not live itself: scrolling puts old messages in, which nobody wants read out.
-    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': 'Messages', tabindex: 0, onscroll: () => this.#scrolled() },
+    this.scroller = h('div', { class: 'scroller', role: 'log', 'aria-live': 'off', 'aria-label': t('Messages'),
+      tabindex: 0, onscroll: () => this.#scrolled() },
       this.edge, this.list, this.laterEdge, this.typing);
     this.blockedJump = new BlockedJumpView(this.scroller, (id) => this.jumpTo(id));
     this.jump = h('button', { class: 'jump', type: 'button', hidden: true, onclick: () => this.toEnd() }, icon('down'), h('span', {}));
     this.missed = new MissedView({ jump: () => this.#toMissed(), dismiss: () => this.#dismissMissed() });
     this.date = h('p', { class: 'date', 'aria-hidden': 'true', hidden: true }); // of the first message in view, while the user scrolls
-    this.composer = new ComposerView(client, store, { id: 'message', label: 'Message', sent: () => this.toEnd({ skipsUnread: false }), editLast: () => this.actions.editLast(), leave: onBack });
+    this.composer = new ComposerView(client, store, {
+      id: 'message',
+      label: tAs('noun', 'Message'),
+      sent: () => this.toEnd({ skipsUnread: false }),
+      editLast: () => this.actions.editLast(),
+      leave: onBack,
+    });
     this.openThread = (id) => onThread(this.items.find((item) => item.id === id)?.root ?? id);
     this.openReply = (event) => onThread(rootOf(event), idOf(event));
     this.actions = new Actions(client, store, this);
     this.body = h('div', { class: 'conversation-body' },
-      h('header', {}, iconButton('back', 'Back to conversations', onBack, { class: 'back' }), h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } }, this.title, this.subtitle), callButtons, this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
+      h('header', {}, iconButton('back', t('Back to conversations'), onBack, { class: 'back' }),
+        h('div', { class: 'conversation-title', onclick: () => { if (!this.details.hidden) onDetails('about'); } },
+          this.title, this.subtitle),
+        callButtons, this.unreadThreads.el, this.pins, this.find, this.mute, this.people, this.details),
       h('div', { class: 'scroll-area' },
         this.missed.bar, this.scroller, this.date, this.jump, this.announcer.el, this.missed.status),
       this.blockedJump.el,
@@ -95,7 +115,7 @@ export class ConversationView {
       ...unsentHandlers(client),
       cancel: (key) => this.actions.cancel(key),
     };
-    this.el = h('section', { class: 'conversation', 'aria-label': 'Conversation' }, this.body);
+    this.el = h('section', { class: 'conversation', 'aria-label': t('Conversation') }, this.body);
     const close = () => onThread(null);
     const makeThread = ({ ThreadView }) => new ThreadView(client, store, this.el, { ...on, write: onWrite, close });
     this.thread = new ThreadLink(client, () => loadThread().then(makeThread), close);
@@ -248,7 +268,9 @@ export class ConversationView {
     this.#head(c);
     this.composer.show(c);
     this.blockedJump.update(c);
-    setText(this.outage, this.client.isUnavailable(c) ? 'This conversation is temporarily unavailable. Your messages will be sent when it’s back.' : this.#cut(c));
+    setText(this.outage, this.client.isUnavailable(c)
+      ? t('This conversation is temporarily unavailable. Your messages will be sent when it’s back.')
+      : this.#cut(c));
     if (!(this.isLooking && this.stick) && !c.newAfter && c.isUnread) c.newAfter = c.read;
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
     if (this.stick && !isShort) this.client.trim(c);
@@ -257,8 +279,8 @@ export class ConversationView {
     this.hasEnd = !c.log.ahead;
     this.#hold(() => this.#edge(c), arrange(this.items, me, c.newAfter, c.newFrom));
     const awaitsNewer = c.log.ahead && this.client.connection.state !== 'online';
-    if (awaitsNewer) setText(this.laterEdge, 'Newer messages will load when you’re back online.');
-    else setText(this.laterEdge, c.log.lacksNewer ? unavailable('Some newer messages') : '');
+    if (awaitsNewer) setText(this.laterEdge, t('Newer messages will load when you’re back online.'));
+    else setText(this.laterEdge, c.log.lacksNewer ? NEWER_UNAVAILABLE : '');
     setText(this.typing, writing([...c.typing.keys()].map((user) => this.client.profiles.name(user, c.id))));
     this.#stay();
     this.#arrive(c);
@@ -321,12 +343,16 @@ export class ConversationView {
     const muted = this.client.notify.isMuted(c);
     if (this.mute.getAttribute('aria-pressed') !== String(muted)) this.mute.replaceChildren(icon(muted ? 'bellOff' : 'bell'));
     this.mute.setAttribute('aria-pressed', String(muted));
-    this.mute.title = muted ? `Muted${this.client.notify.level(c) === 'mentions' ? ', except for mentions' : ''}` : 'Mute';
+    const hasMentions = this.client.notify.level(c) === 'mentions';
+    const mutedTitle = hasMentions ? t('Muted, except for mentions') : tAs('notifications', 'Muted');
+    this.mute.title = muted ? mutedTitle : tAs('notifications', 'Mute');
     setText(this.title, this.client.title(c));
     const other = c.other(me);
     const names = c.people.length < 7 ? c.people.filter((p) => p.user !== me).map((p) => this.client.profiles.name(p.user, c.id)) : [];
     const few = !c.isGroup && !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
-    const members = few ? `You, ${names.join(', ')}` : count(c.count, 'member');
+    const members = few
+      ? t('You, {names}', { names: names.map(isolate).join(', ') })
+      : plural(c.count, '{count} member', '{count} members');
     const time = other && !this.client.signals.isUnreachable(other.user)
       && this.client.profiles.localTimeOf(other.user);
     const topic = other ? this.client.profiles.statusOf(other.user) : c.topic;
@@ -337,45 +363,55 @@ export class ConversationView {
     this.topic.title = topic;
     this.title.classList.toggle('encrypted', c.isEncrypted);
     this.badge.hidden = !c.isArchived && !c.isPublic && !c.isEncrypted;
-    const encrypted = c.direct ? 'Encrypted' : 'Encrypted room';
-    setText(this.badge, c.isArchived ? 'Archived' : c.isEncrypted ? encrypted : 'Public');
+    const encrypted = c.direct ? t('Encrypted') : t('Encrypted room');
+    setText(this.badge, c.isArchived ? t('Archived') : c.isEncrypted ? encrypted : t('Public'));
     this.details.hidden = !c.member;
     this.el.classList.toggle('no-posts', !c.canPost);
     this.el.classList.toggle('archived', c.isArchived);
     this.zone.hidden = !c.zone;
-    setText(this.zone, c.zone && `Stored in ${c.zone}`);
+    setText(this.zone, c.zone && t('Stored in {zone}', { zone: c.zone }));
     this.retention.hidden = !c.retentionDays;
-    this.retention.title = `Messages are deleted after ${count(c.retentionDays, 'day')}`;
-    setText(this.retention, c.retentionDays ? `${c.retentionDays}-day history` : '');
+    this.retention.title = plural(c.retentionDays,
+      'Messages are deleted after {count} day', 'Messages are deleted after {count} days');
+    setText(this.retention, c.retentionDays
+      ? plural(c.retentionDays, '{count}-day history', '{count}-day history')
+      : '');
     setText(this.where, other && !this.client.signals.isUnreachable(other.user) ? other.home : '');
     this.people.hidden = !c.member || c.isOneToOne;
     this.unreadThreads.update(c);
     const pinCount = this.client.pins.count(c);
     this.pins.hidden = !c.member || pinCount === 0;
-    this.pins.title = count(pinCount, 'pinned message');
+    this.pins.title = plural(pinCount, '{count} pinned message', '{count} pinned messages');
     if (!c.skippedPins) this.client.pins.retryMissing(c); // only their number is shown here
     this.find.hidden = !c.member || !(this.client.search.isSupported || c.isEncrypted);
   }
 
   // status says whether the other member of a direct conversation is online, if that is known.
   #status(other) {
-    if (!other) return 'Only you can see these messages';
+    if (!other) return t('Only you can see these messages');
     const { status, since, unreachable } = this.client.signals.presence.get(other.user) ?? {};
     if (unreachable) return '';
-    return { online: 'Online', away: 'Away', offline: since && `Last seen ${when(since)}` }[status] || '';
+    const offline = since && t('Last seen {when}', { when: when(since) });
+    return { online: t('Online'), away: t('Away'), offline }[status] || '';
   }
 
   // cut says which members are in regions that cannot be reached.
   #cut(c) {
     const other = c.other(this.client.me);
     if (other && this.client.signals.isUnreachable(other.user)) {
-      return `${other.home} is unreachable. Your messages will be delivered later.`;
+      return t('{region} is unreachable. Your messages will be delivered later.', { region: other.home });
     }
     const away = c.people.filter(({ user }) => this.client.signals.isUnreachable(user));
     if (away.length === 0) return '';
     const regions = [...new Set(away.map(({ home }) => home))].sort();
-    const who = away.length > 3 ? `${away.length} members` : listed(away.map(({ user }) => user));
-    return `${listed(regions)} ${regions.length === 1 ? 'is' : 'are'} unreachable. Messages to ${who} will be delivered later.`;
+    const cause = regions.length === 1
+      ? t('{region} is unreachable.', { region: regions[0] })
+      : t('{regions} are unreachable.', { regions: listed(regions) });
+    const effect = away.length > 3
+      ? plural(away.length, 'Messages to {count} member will be delivered later.',
+        'Messages to {count} members will be delivered later.')
+      : t('Messages to {names} will be delivered later.', { names: listed(away.map(({ user }) => user)) });
+    return `${cause} ${effect}`;
   }
 
   // seenId is the last own message that the other one has read, in a one-to-one conversation.
@@ -385,17 +421,20 @@ export class ConversationView {
   }
 
   #edge(c) {
-    const again = h('button', { class: 'link', type: 'button', onclick: () => this.client.pages.load(c) }, 'Retry');
-    if (c.error) this.edge.replaceChildren(`Couldn’t load messages. ${c.error} `, again);
-    else if (!c.member) setText(this.edge, 'You’re no longer a member. You can read these messages until you close or reload the page.');
-    else if (c.log.local.isShown) setText(this.edge, unavailable('Some messages'));
-    else if (c.log.lacksOlder) setText(this.edge, unavailable(this.items.length > 0 ? 'Older messages' : 'Messages'));
-    else if (!c.log.loaded) setText(this.edge, this.client.connection.state === 'online' ? 'Loading…' : 'Messages will load when you’re back online.');
+    const again = h('button', { class: 'link', type: 'button', onclick: () => this.client.pages.load(c) }, t('Retry'));
+    const isOnline = this.client.connection.state === 'online';
+    const retention = plural(c.retentionDays,
+      'Messages are deleted after {count} day.', 'Messages are deleted after {count} days.');
+    if (c.error) this.edge.replaceChildren(`${t('Couldn’t load messages.')} ${c.error} `, again);
+    else if (!c.member) setText(this.edge, NOT_A_MEMBER);
+    else if (c.log.local.isShown) setText(this.edge, SOME_UNAVAILABLE);
+    else if (c.log.lacksOlder) setText(this.edge, this.items.length > 0 ? OLDER_UNAVAILABLE : UNAVAILABLE);
+    else if (!c.log.loaded) setText(this.edge, isOnline ? t('Loading…') : LOADS_ONLINE);
     else if (c.log.more && c.log.skipped >= MAX_SKIPPED) this.#offerOlder();
-    else if (c.log.more) setText(this.edge, 'Loading…');
-    else if (c.retentionDays) setText(this.edge, `Messages are deleted after ${count(c.retentionDays, 'day')}.`);
-    else if (c.expiredBefore) setText(this.edge, 'Earlier messages were deleted by a retention policy.');
-    else setText(this.edge, this.items.length === 0 ? 'No messages yet' : 'This is the beginning of the conversation.');
+    else if (c.log.more) setText(this.edge, t('Loading…'));
+    else if (c.retentionDays) setText(this.edge, retention);
+    else if (c.expiredBefore) setText(this.edge, t('Earlier messages were deleted by a retention policy.'));
+    else setText(this.edge, this.items.length === 0 ? t('No messages yet') : BEGINNING);
   }
 
   #offerOlder() {
@@ -404,7 +443,7 @@ export class ConversationView {
       this.scroller.focus({ preventScroll: true });
       this.update();
     };
-    const label = 'Show earlier messages';
+    const label = t('Show earlier messages');
     if (this.edge.textContent === label) return;
     this.edge.replaceChildren(h('button', { class: 'link', type: 'button', onclick: load }, label));
   }
@@ -414,8 +453,10 @@ export class ConversationView {
     this.jump.hidden = this.stick;
     if (this.stick) return;
     const { number, isMinimum } = newsBelow(c, this.items, this.client.me);
-    const label = isMinimum ? `${number}+ new messages` : count(number, 'new message');
-    setText(this.jump.lastChild, number > 0 ? label : 'Jump to latest');
+    const label = isMinimum
+      ? plural(number, '{count}+ new messages', '{count}+ new messages')
+      : plural(number, '{count} new message', '{count} new messages');
+    setText(this.jump.lastChild, number > 0 ? label : t('Jump to latest'));
   }
 
   // ---- scrolling
@@ -582,7 +623,9 @@ export class ConversationView {
     } else {
       this.update();
       if (event && this.#highlight(idOf(event))) return;
-      this.client.on.notice(`Couldn’t load this message. ${outcome === 'gone' ? 'It may have been deleted.' : 'Try again.'}`);
+      this.client.on.notice(outcome === 'gone'
+        ? t('Couldn’t load this message. It may have been deleted.')
+        : t('Couldn’t load this message. Try again.'));
     }
   }
 

@@ -2,10 +2,13 @@
 
 import { h, icon, iconButton, setText } from '../shared/dom.mjs';
 import { few } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { calls } from '../shared/mentions.mjs';
 import { keepUncovered } from './view_toasts.mjs';
 
 /** @import { Conversation } from '../state/conversation.mjs' */
+
+const MANY = 99; // the number whose plural form a minimum such as "1+" takes
 
 export class MissedView {
   /** @param {{jump: () => void, dismiss: () => void}} on */
@@ -13,9 +16,9 @@ export class MissedView {
     this.text = h('span', {});
     this.mention = h('span', { class: 'dot called', 'aria-hidden': 'true' }, '@');
     this.bar = h('div', { class: 'missed', hidden: true },
-      h('button', { type: 'button', title: 'Jump to the first unread message', onclick: jump },
+      h('button', { type: 'button', title: t('Jump to the first unread message'), onclick: jump },
         icon('up'), this.text, this.mention),
-      iconButton('close', 'Mark as read', dismiss));
+      iconButton('close', t('Mark as read'), dismiss));
     keepUncovered(this.bar);
     this.status = h('p', { class: 'sr', role: 'status' }); // a region that appears with its text isn't read out
   }
@@ -31,12 +34,19 @@ export class MissedView {
       setText(this.status, '');
       return;
     }
-    const number = few(missed.length, c.reading.hasUnknown);
-    const noun = number === '1' ? 'message' : 'messages';
+    const count = few(missed.length, c.reading.hasUnknown);
+    const amount = count.endsWith('+') ? MANY : missed.length;
     const isLate = missed.some(({ delayed }) => delayed);
-    const text = isLate ? `${number} earlier ${noun} arrived` : `${number} new ${noun} above`;
+    const text = isLate
+      ? plural(amount, '{count} earlier message arrived', '{count} earlier messages arrived', { count })
+      : plural(amount, '{count} new message above', '{count} new messages above', { count });
     this.mention.hidden = !missed.some((event) => c.counter?.edits.calls(event, me) ?? calls(event, me));
     setText(this.text, text);
-    setText(this.status, this.mention.hidden ? text : `${text}. You were mentioned.`);
+    const withMention = isLate
+      ? plural(amount, '{count} earlier message arrived. You were mentioned.',
+        '{count} earlier messages arrived. You were mentioned.', { count })
+      : plural(amount, '{count} new message above. You were mentioned.',
+        '{count} new messages above. You were mentioned.', { count });
+    setText(this.status, this.mention.hidden ? text : withMention);
   }
 }

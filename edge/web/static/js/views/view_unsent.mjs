@@ -2,6 +2,7 @@
 
 import { h, icon } from '../shared/dom.mjs';
 import { bytes, clip } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { needsFiles } from '../state/attachments.mjs';
 import { awaitsOriginal, lacksFiles } from '../state/outbox.mjs';
 import { measure, shownName } from './view_files.mjs';
@@ -12,13 +13,21 @@ import { measure, shownName } from './view_files.mjs';
 /** @typedef {ReturnType<typeof unsentHandlers> & {cancel: (key: string) => void}} Handlers */
 
 /** Why a forwarded message waits. */
-export const ORIGINAL_UNAVAILABLE = 'Not sent yet. The original is temporarily unavailable, '
-  + 'and will be forwarded when it’s back.';
+export const ORIGINAL_UNAVAILABLE = t('Not sent yet. The original is temporarily unavailable, '
+  + 'and will be forwarded when it’s back.');
 
-/** @type {Record<string, string>} */
-const ACTIONS = {
-  message: 'send your reply', edit: 'save your edit', delete: 'delete that', reaction: 'add your reaction',
-};
+/**
+ * Says what has failed. A row of the type `failed` has no bubble to show that.
+ * @param {{type?: string, kind: string, text?: string}} face
+ */
+function failureOf({ type, kind, text }) {
+  if (type !== 'failed') return t('Not sent.');
+  if (kind === 'message' && text) return t('Couldn’t send your reply “{text}”.', { text });
+  if (kind === 'message') return t('Couldn’t send your reply.');
+  if (kind === 'delete') return t('Couldn’t delete that.');
+  if (kind === 'reaction') return t('Couldn’t add your reaction “{emoji}”.', { emoji: text ?? '' });
+  return text ? t('Couldn’t save your edit “{text}”.', { text }) : t('Couldn’t save your edit.');
+}
 
 /**
  * @param {string} label
@@ -54,7 +63,7 @@ export function unsentFace(item, client) {
     state,
     error,
     batch,
-    what: ACTIONS[kind],
+    kind,
     text: text && clip(text, 240),
     status: statusOf(item, client),
     awaitsOriginal: awaitsOriginal(item),
@@ -71,15 +80,15 @@ export function unsentFace(item, client) {
  * @returns {string}
  */
 function statusOf(item, { connection, files, outbox }) {
-  if (connection.state !== 'online') return 'Waiting for connection…';
+  if (connection.state !== 'online') return t('Waiting for connection…');
   if (item.state === 'uploading') {
     /** @type {{problem: string}[]} */
     const uploads = files.of(item.batch);
-    if (uploads.length === 0) return 'Uploading in another tab…';
-    return uploads.find(({ problem }) => problem)?.problem ?? 'Uploading…';
+    if (uploads.length === 0) return t('Uploading in another tab…');
+    return uploads.find(({ problem }) => problem)?.problem ?? t('Uploading…');
   }
 
-  return outbox.waitingForUploads(item.conv).has(item) ? 'Waiting for an earlier upload…' : 'Sending…';
+  return outbox.waitingForUploads(item.conv).has(item) ? t('Waiting for an earlier upload…') : t('Sending…');
 }
 
 /**
@@ -92,9 +101,10 @@ export function unsentFiles({ files, unsent: { id, state, batch } }, on) {
     files.map(({ name, size }) => h('li', { class: 'file' },
       h('span', { class: 'file-icon' }, icon('file')),
       h('span', { class: 'file-name' },
-        h('bdi', {}, shownName(name)), ' ', h('span', { class: 'meta' }, bytes(size))))),
+        h('bdi', { lang: '' }, shownName(name)), ' ', h('span', { class: 'meta' }, bytes(size))))),
     state === 'uploading' && h('li', { class: 'upload' },
-      h('progress', { 'data-batch': batch, 'aria-label': 'Upload progress' }), link('Cancel', () => on.cancel(id))));
+      h('progress', { 'data-batch': batch, 'aria-label': t('Upload progress') }),
+      link(t('Cancel'), () => on.cancel(id))));
 }
 
 /**
@@ -121,13 +131,13 @@ export function showProgress(el, { files }) {
 export function sending({ at, unsent }, on) {
   if (unsent.state === 'failed') return refused(unsent, on);
   if (unsent.awaitsOriginal) {
-    return [h('span', {}, ORIGINAL_UNAVAILABLE), link('Cancel', () => on.cancel(unsent.id))];
+    return [h('span', {}, ORIGINAL_UNAVAILABLE), link(t('Cancel'), () => on.cancel(unsent.id))];
   }
   if (unsent.state === 'early') return h('time', {}, at);
   if (unsent.state === 'unconfirmed') {
-    return h('span', { class: 'problem' }, 'Not confirmed. This came directly, and isn’t in your history.');
+    return h('span', { class: 'problem' }, t('Not confirmed. This came directly, and isn’t in your history.'));
   }
-  const cancel = unsent.isWaiting && link('Cancel', () => on.cancel(unsent.id));
+  const cancel = unsent.isWaiting && link(t('Cancel'), () => on.cancel(unsent.id));
   return [h('time', {}, at), h('span', {}, unsent.status), cancel];
 }
 
@@ -136,7 +146,7 @@ export function sending({ at, unsent }, on) {
  * @param {Face} face
  * @param {Handlers} on
  */
-export function refused(face, on, summary = 'Not sent.') {
+export function refused(face, on) {
   const { id, error, text } = face;
   const onchange = () => input.files.length > 0 && on.replaceFiles(id, [...input.files]);
   /** @type {HTMLInputElement & {files: FileList}} */
@@ -144,10 +154,10 @@ export function refused(face, on, summary = 'Not sent.') {
   const choose = () => Object.assign(input, { value: '' }).click();
 
   return [
-    h('span', { class: 'problem', role: 'alert' }, `${summary} ${error}`),
-    face.canRetry && link('Retry', () => on.retry(id)),
-    face.needsFiles && link('Attach again', choose),
-    face.needsFiles && text && link('Send text only', () => on.replaceFiles(id, [])),
-    link('Discard', () => on.discard(id)),
+    h('span', { class: 'problem', role: 'alert' }, `${failureOf(face)} ${error}`),
+    face.canRetry && link(t('Retry'), () => on.retry(id)),
+    face.needsFiles && link(t('Attach again'), choose),
+    face.needsFiles && text && link(t('Send text only'), () => on.replaceFiles(id, [])),
+    link(t('Discard'), () => on.discard(id)),
   ];
 }
