@@ -1234,6 +1234,9 @@ type Unread struct {
 	// Despite `more`, the counts are complete outside threads.
 	MoreOnlyInThreads bool
 	Edited            *EditedMentions
+	// The mentions outside threads that are after `read`, but that their thread's mark covers. They count in
+	// `messages`, but not as mentions.
+	ReadMentions []event.ID
 }
 
 func appendUnread(dst []byte, f Unread) []byte {
@@ -1260,6 +1263,9 @@ func appendUnread(dst []byte, f Unread) []byte {
 	if f.Edited != nil {
 		dst = appendEditedMentions(append(dst, `,"edited":`...), *f.Edited)
 	}
+	if len(f.ReadMentions) > 0 {
+		dst = appendItems(append(dst, `,"read_mentions":`...), f.ReadMentions, appendID)
+	}
 	return endObject(dst, start)
 }
 
@@ -1272,6 +1278,7 @@ func (r *reader) unread() (f Unread) {
 	f.MentionsInThreads = int(r.number("mentions_in_threads"))
 	f.MoreOnlyInThreads = r.boolean("more_only_in_threads")
 	f.Edited = optObject(r, "edited", (*reader).editedMentions)
+	f.ReadMentions = r.eventIDs("read_mentions")
 	return f
 }
 

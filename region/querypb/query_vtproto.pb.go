@@ -4624,6 +4624,20 @@ func (m *Unread) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.ReadMentions) > 0 {
+		for iNdEx := len(m.ReadMentions) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.ReadMentions[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+			if err != nil {
+				return 0, err
+			}
+			i -= size
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+			i--
+			dAtA[i] = 0x6a
+			i--
+			dAtA[i] = 0xc2
+		}
+	}
 	if m.Edited != nil {
 		size, err := m.Edited.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -6737,6 +6751,12 @@ func (m *Unread) SizeVT() (n int) {
 	if m.Edited != nil {
 		l = m.Edited.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if len(m.ReadMentions) > 0 {
+		for _, e := range m.ReadMentions {
+			l = e.SizeVT()
+			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
 	}
 	n += len(m.unknownFields)
 	return n
@@ -17026,6 +17046,40 @@ func (m *Unread) UnmarshalVT(dAtA []byte) error {
 				m.Edited = &EditedMentions{}
 			}
 			if err := m.Edited.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 1704:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ReadMentions", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.ReadMentions = append(m.ReadMentions, &logpb.Pos{})
+			if err := m.ReadMentions[len(m.ReadMentions)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -1282,6 +1282,8 @@ export type Unread = {
   /** Despite `more`, the counts are complete outside threads. */
   more_only_in_threads?: true;
   edited?: EditedMentions;
+  /** The mentions outside threads that are after `read`, but that their thread's mark covers. They count in `messages`, but not as mentions. */
+  read_mentions?: Array<string>;
 };
 
 export type EditedMentions = {

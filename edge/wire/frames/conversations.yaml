@@ -196,6 +196,14 @@ objects:
         type: boolean
         description: Despite `more`, the counts are complete outside threads.
       - { name: edited, number: 1703, type: editedMentions }
+      - name: read_mentions
+        number: 1704
+        type: array
+        items: eventId
+        read: r.eventIDs($name)
+        description: >-
+          The mentions outside threads that are after `read`, but that their thread's mark covers. They count in
+          `messages`, but not as mentions.
 
   - name: editedMentions
     description: The mention counts by each message's latest edit. Omitted if edits make no difference.

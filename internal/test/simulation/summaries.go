@@ -52,6 +52,9 @@ func (u reader) observeUnread(c summarized) {
 			want.Messages++
 			if slices.Contains(e.Mentions, u.Name) {
 				want.Mentions++
+				if slices.Contains(have.ReadMentions, e.ID()) {
+					have.Mentions++ // so that the fact doesn't depend on thread marks
+				}
 			}
 		}
 	}

@@ -39,6 +39,9 @@ type Unread struct {
 
 	MoreOnlyInThreads bool            // despite More, the counts are complete outside threads
 	Edited            *EditedMentions // nil unless edits make a difference
+
+	// ReadMentions are the mentions outside threads that a thread mark covers. They count only as Messages.
+	ReadMentions []event.ID
 }
 
 // unreadCounter counts a user's unread messages in one conversation.
@@ -50,6 +53,8 @@ type unreadCounter struct {
 	read   event.Cursor
 	limit  *countLimit
 	events iterator
+
+	hasThreadMarks bool
 
 	unread   Unread
 	mentions []event.ID // the messages in unread.Mentions
@@ -95,6 +100,10 @@ func (u *unreadCounter) countMessages(first []event.ID) (err error) {
 	if u.limit.isSpent() {
 		u.unread.More = true
 		return nil
+	}
+
+	if u.hasThreadMarks, err = u.hasPrefix(threadMarkPrefix(u.c.id, u.user)); err != nil {
+		return err
 	}
 
 	prefix := append([]byte{tableEvent}, u.c.id[:]...)
@@ -201,15 +210,18 @@ func (u *unreadCounter) countEvents(ids []event.ID) error {
 			continue
 		}
 
-		mentions := u.unread.Mentions
+		before := u.unread
 		value, err := it.ValueAndErr()
 		if err = cmp.Or(err, u.unread.add(value, u.user)); err != nil {
 			return err
 		}
-		if u.unread.Mentions > mentions {
-			u.mentions = append(u.mentions, id)
-		}
 		u.limit.charge(len(value))
+
+		if u.unread.Mentions > before.Mentions {
+			if err := u.noteMention(id, u.unread.InThreads > before.InThreads); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

@@ -5,14 +5,62 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // A badge counts the unread messages whose latest text mentions the user, as their activity does. An edit never makes
-// a message unread again.
+// a message unread again. A mention in the room is also read once its thread's mark covers it, so that a user can read
+// it ahead of the messages before it.
 
 // EditedMentions has the mention counts of an Unread, by each message's latest edit.
 type EditedMentions struct{ Mentions, MentionsInThreads int }
+
+// noteMention records a mention that was just counted, or takes it out of the count if it is read.
+func (u *unreadCounter) noteMention(id event.ID, isInThread bool) error {
+	if !isInThread {
+		isRead, err := u.noteIfReadAhead(id)
+		if err != nil {
+			return err
+		}
+		if isRead {
+			u.unread.Mentions--
+			return nil
+		}
+	}
+
+	u.mentions = append(u.mentions, id)
+	return nil
+}
+
+// noteIfReadAhead reports whether its thread's mark covers a mention in the room, and then adds it to ReadMentions.
+func (u *unreadCounter) noteIfReadAhead(id event.ID) (bool, error) {
+	if !u.hasThreadMarks {
+		return false, nil
+	}
+	if slices.Contains(u.unread.ReadMentions, id) {
+		return true, nil
+	}
+
+	th, err := u.findThread(u.c.id, id)
+	if err != nil {
+		return false, err
+	}
+	if th.root != nil {
+		u.limit.bytes -= len(th.root.Text) + len(th.root.Data)
+	}
+
+	m, err := u.threadMark(u.c.id, u.user, th)
+	if err != nil {
+		return false, err
+	}
+	if logpb.ToCursor(m.GetUpto()).Get(id.Origin) < id.Seq {
+		return false, nil
+	}
+
+	u.unread.ReadMentions = append(u.unread.ReadMentions, id)
+	return true, nil
+}
 
 // applyEdits sets u.unread.Edited, once the messages are counted as they were sent.
 func (u *unreadCounter) applyEdits() error {
@@ -27,9 +75,17 @@ func (u *unreadCounter) applyEdits() error {
 	sent := EditedMentions{Mentions: u.unread.Mentions, MentionsInThreads: u.unread.MentionsInThreads}
 	edited := sent
 	isUnread := func(e *event.Event) bool { return e.From != u.user && e.Seq > u.read.Get(e.Origin) }
+	var markErr error
 	err = u.eachCurrentMessage(u.c.id, candidates, u.limit, isUnread, func(e *event.Event, mentions []string) {
+		isMention := slices.Contains(mentions, u.user) || slices.Contains(mentions, event.MentionRoom)
+		if isMention && !e.InThread {
+			isRead, err := u.noteIfReadAhead(e.ID())
+			markErr = cmp.Or(markErr, err)
+			isMention = !isRead
+		}
+
 		change := 0
-		if slices.Contains(mentions, u.user) || slices.Contains(mentions, event.MentionRoom) {
+		if isMention {
 			change++
 		}
 		if slices.Contains(u.mentions, e.ID()) {
@@ -46,7 +102,7 @@ func (u *unreadCounter) applyEdits() error {
 	if edited != sent {
 		u.unread.Edited = &edited
 	}
-	return err
+	return cmp.Or(err, markErr)
 }
 
 // mentionCandidates returns the counted mentions, and the edits that may have added others. It selects edits by time,

@@ -102,3 +102,45 @@ func TestLongThreadLeavesTheCountOfTheRoomComplete(t *testing.T) {
 	r.write(maxCounted+1, event.Event{Kind: event.KindMessage, Text: "text"})
 	require.False(t, r.unread(newCountLimit()).MoreOnlyInThreads)
 }
+
+func TestMentionThatIsReadInActivityLeavesTheBadge(t *testing.T) {
+	for name, x := range map[string]struct {
+		isReply, isAddedByEdit bool
+		later                  int
+	}{
+		"a message":            {},
+		"a reply in the room":  {isReply: true},
+		"added by an edit":     {isAddedByEdit: true},
+		"behind many messages": {later: maxCounted + 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newAgedRoom(t, Version)
+			defer r.w.close()
+
+			plain := event.Event{Kind: event.KindMessage, Text: "text"}
+			named := event.Event{Kind: event.KindMessage, Text: "text", Mentions: []string{"a1"}}
+			if x.isReply {
+				named.Ref = r.write(1, plain)[0]
+			}
+			if x.isAddedByEdit {
+				named.Kind = event.KindEdit
+				named.Ref = r.write(1, plain)[0]
+			}
+			id := r.write(1, named)[0]
+			if x.isAddedByEdit {
+				id = named.Ref
+			}
+			r.write(1+x.later, plain)
+			before := r.unread(newCountLimit())
+
+			r.append(markThread(r.conv, "a1", id, nil, id))
+			require.Len(t, r.activity(&logpb.ActivityQuery{User: "a1", Kind: activityMention, Unread: true}), 1)
+
+			unread := r.unread(newCountLimit())
+			require.Equal(t, 1, unread.Mentions, "the room's first mention stays unread")
+			require.Nil(t, unread.Edited)
+			require.Equal(t, []event.ID{id}, unread.ReadMentions)
+			require.Equal(t, before.Messages, unread.Messages)
+		})
+	}
+}
