@@ -224,6 +224,7 @@ export class Tab {
     const isAtEnd = at + ROWS >= this.items.length && !this.c.log.ahead;
     const sent = this.items.filter(({ event }) => !event.unsent);
     this.top = isAtEnd ? null : (sent[at] ?? sent.at(-1))?.event ?? null;
+    if (rows < 0) this.c.awaitsEnd = false;
     if (rows > 0) this.passed.push({ conv: this.c.id, from, to: this.top });
     this.draw();
   }
@@ -237,6 +238,7 @@ export class Tab {
   async jumpTo(id) {
     const { c } = this;
     c.reading.keepUnread();
+    c.awaitsEnd = false;
     const { outcome, event } = await this.#whileJumping(this.client.pages.locate(c, id).then((result) => {
       if (this.c === c && result.outcome === 'held') this.top = result.event;
       return result;
@@ -308,6 +310,7 @@ export class Tab {
 
   #drawConversation() {
     const { client, c } = this;
+    if (c.awaitsEnd && client.connection.state === 'online') this.toEnd(false);
     const isJumping = this.#jumping.includes(c);
     c.blockedJump?.retryMissing();
     client.pins.retryMissing(c);
@@ -322,7 +325,7 @@ export class Tab {
     }
     const events = this.onScreen.map(({ event }) => event).filter(({ unsent }) => !unsent);
     if (c.log.ahead) this.top ??= events[0];
-    c.place = this.top && (events[0] ?? null);
+    c.place = this.top && !c.awaitsEnd ? events[0] ?? null : null;
     if (!this.isHidden) {
       for (const event of events) this.browser.seen.add(`${c.id} ${idOf(event)}`);
       client.seen(c, events.at(-1) ?? null, events[0] ?? null);
@@ -348,6 +351,7 @@ export class Tab {
     this.replies = thread ? threadItems(this.client, thread) : [];
     if (!thread) return;
 
+    if (thread.awaitsEnd && this.client.connection.state === 'online') thread.toEnd();
     const { log } = thread;
     if (log.more && !thread.error && (thread.linked || (!log.ahead && thread.hasUnloaded(this.replies)))) thread.load();
     const visible = this.isHidden ? [] : this.visibleReplies.filter(({ event }) => !event.unsent).map(({ id }) => id);

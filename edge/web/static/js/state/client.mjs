@@ -276,6 +276,7 @@ export class Client {
   select(id, scrolled = false, staysMarked = false, isLinked = false) {
     const before = this.get(this.open);
     if (before && !(scrolled && before.log.events.length <= SCROLLED)) this.trim(before);
+    if (before) before.awaitsEnd = false;
     this.open = id;
     this.isLinked = isLinked;
     const c = this.get(id);
@@ -614,6 +615,7 @@ export class Client {
   restart(c, head) {
     if (!Cursor.covers(c.log.cursor, head)) c.isListedStale = true;
     c.reading.keepUnread();
+    if (c.awaitsEnd) c.place = null;
     c.log = new Log(Cursor.format(Cursor.max(c.log.cursor, head)));
     c.error = '';
     if (this.thread?.c === c) this.thread.restart();

@@ -66,6 +66,7 @@ export class Conversation {
     this.newAfter = null; // cursor up to where the user had read when new messages began, or null
     /** @type {any} the first event on screen, unless that shows the end. A log that starts again begins there */
     this.place = null;
+    this.awaitsEnd = false; // the user has set out for the newest messages, which takes a connection
     this.seeksUnread = false; // it is being opened, and the next page is to have the first unread message
     this.newFrom = null; // the message from which the user has marked it as unread, or null
     this.update(frame);

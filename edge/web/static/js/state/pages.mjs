@@ -114,11 +114,13 @@ export class Pages {
   }
 
   /**
-   * Takes c to its newest messages. What is held stays until they arrive, so also without a connection.
+   * Takes c to its newest messages. What is held stays until they arrive, so also without a connection. It
+   * then sets `c.awaitsEnd`, so that the view can ask again.
    * @param {{skipsUnread: boolean}} options whether the unread messages on the way count as read
    */
   async toEnd(c, { skipsUnread }) {
     const { client } = this;
+    c.awaitsEnd = false;
     if (!skipsUnread) c.reading.keepUnread();
     while (c.loading && c.log.ahead) await this.idle(c);
     const { log } = c;
@@ -143,6 +145,7 @@ export class Pages {
       });
     } catch (error) {
       c.reading.keepUnread();
+      c.awaitsEnd = error.code === 'lost' && c.id === client.open;
       if (error.code !== 'lost' && c.member) { // an empty log shows new messages, and says what is wrong
         leave();
         client.latest(c);

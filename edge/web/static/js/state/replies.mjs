@@ -44,6 +44,7 @@ export class Thread {
     Object.assign(this, { client, c, id });
     this.linked = linked; // id of the reply to begin at, until it is loaded
     this.blockedJump = null; // to that reply, if it was unavailable
+    this.awaitsEnd = false; // the user has set out for the newest replies, which takes a connection
     this.seen = new Set(); // ids of the replies that were on screen
     this.restart();
   }
@@ -88,9 +89,13 @@ export class Thread {
     if (this.log.ahead) await this.#request({ since: idOf(this.log.events.at(-1)) });
   }
 
-  /** Goes to the newest replies. Those that are held stay until they arrive, so also without a connection. */
+  /**
+   * Goes to the newest replies. Those that are held stay until they arrive, so also without a connection. It then sets
+   * `awaitsEnd`, so that the view can ask again.
+   */
   async toEnd() {
     const { client, log } = this;
+    this.awaitsEnd = false;
     if (!log.ahead) return;
 
     try {
@@ -102,7 +107,8 @@ export class Thread {
         this.#take(page, {}, crossed);
       });
     } catch (error) {
-      if (error.code !== 'lost') this.restart();
+      if (error.code === 'lost') this.awaitsEnd = true;
+      else this.restart();
     }
     client.on.changed();
   }

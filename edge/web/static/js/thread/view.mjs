@@ -153,6 +153,7 @@ export class ThreadView {
   update(context = this.context) {
     if (!this.thread || !context) return;
     const { client, thread } = this;
+    if (thread.awaitsEnd && client.connection.state === 'online') this.#loadEnd();
     const { c, id, log } = thread;
     const nameOf = (user) => client.profiles.name(user, c.id);
     this.items = threadItems(client, thread);
@@ -266,25 +267,38 @@ export class ThreadView {
   }
 
   toEnd() {
+    if (this.thread?.log.ahead) this.#loadEnd();
+    this.#showEnd();
+  }
+
+  /** Loads the newest replies, and shows them. */
+  async #loadEnd() {
     const { thread } = this;
-    const show = () => {
-      if (this.thread !== thread) return;
-      this.stick = true;
-      this.update();
-    };
-    if (thread?.log.ahead) thread.toEnd().then(show);
-    show();
+    await thread.toEnd();
+    if (this.thread === thread) this.#showEnd();
+  }
+
+  #showEnd() {
+    this.stick = true;
+    this.update();
   }
 
   #scrolled() {
     if (this.wanted) return;
+    const hasTurnedBack = this.#below > this.scroller.clientHeight / 2;
+    if (this.thread && hasTurnedBack) this.thread.awaitsEnd = false;
     this.stick = this.#atEnd;
     this.#look();
   }
 
   get #atEnd() {
+    return !this.thread?.log.ahead && this.#below < AT_END;
+  }
+
+  /** How many px there are below the view. */
+  get #below() {
     const { scrollTop, scrollHeight, clientHeight } = this.scroller;
-    return !this.thread?.log.ahead && scrollHeight - scrollTop - clientHeight < AT_END;
+    return scrollHeight - scrollTop - clientHeight;
   }
 
   #stay() {

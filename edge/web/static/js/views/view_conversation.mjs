@@ -249,7 +249,7 @@ export class ConversationView {
 
   /** Tells the conversation where the user is, and returns the first message in view unless that shows the end. */
   #notePlace(c) {
-    const place = this.stick ? null : this.#anchor();
+    const place = this.stick || c.awaitsEnd ? null : this.#anchor();
     const item = place && this.items.find(({ id, event }) => id === place.id && !event.unsent);
     c.place = item?.event ?? null;
     return place;
@@ -263,6 +263,11 @@ export class ConversationView {
     const c = this.conversation;
     this.body.hidden = !c;
     if (!c) return;
+    if (c.awaitsEnd && this.client.connection.state === 'online') {
+      this.toEnd({ skipsUnread: false }); // which draws
+      return;
+    }
+
     const { me } = this.client;
     this.#keepPlace(c);
     this.#head(c);
@@ -483,6 +488,7 @@ export class ConversationView {
   #scrolled() {
     const c = this.conversation;
     if (!c || document.querySelector('.menu')) return;
+    if (this.#below > this.scroller.clientHeight / 2) c.awaitsEnd = false; // the user has turned back
     const stick = this.#atEnd;
     this.#check ??= setTimeout(() => {
       this.#check = null;
@@ -609,6 +615,7 @@ export class ConversationView {
   async #loadAndShow(id) {
     const c = this.conversation;
     c.blockedJump = null;
+    c.awaitsEnd = false;
     this.blockedJump.update(c);
     if (this.#highlight(id)) return;
 
