@@ -2,6 +2,7 @@
 
 import { Announcer } from '../views/announcer.mjs';
 import { isLookingAt } from '../views/attention.mjs';
+import { keepFocus } from '../views/focus.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { plural, t, tAs } from '../shared/i18n.mjs';
 import { arrange } from '../state/items.mjs';
@@ -257,10 +258,12 @@ export class ThreadView {
     const missed = unseen.filter(({ id }) => isAbove(id)).map(({ event, text, mentions }) => ({ ...event, text, mentions }));
     this.lastMissed = missed.at(-1) ?? null;
     const reading = { missed, hasUnknown: thread.hasUnloaded(this.items) };
-    this.missed.update({ member: thread.c.member, reading }, client.me);
     const below = unseen.filter(({ id }) => isBelow(id)).length;
     const isCounted = below > 0 && !thread.log.ahead;
-    this.jump.hidden = this.stick;
+    keepFocus(this.scroller, () => {
+      this.missed.update({ member: thread.c.member, reading }, client.me);
+      this.jump.hidden = this.stick;
+    });
     setText(this.jump.lastChild, isCounted
       ? plural(below, '{count} new reply', '{count} new replies')
       : t('Jump to latest'));
@@ -314,7 +317,7 @@ export class ThreadView {
     // Earlier replies may take the header of the first row, or come below it.
     const anchor = isShown(rows[1]) ? rows[1] : rows.find((row) => topOf(row) >= top);
     const before = anchor && topOf(anchor);
-    change();
+    keepFocus(this.scroller, change);
     const row = anchor && this.#row(anchor.dataset.id);
     if (row && topOf(row) !== before) this.scroller.scrollTop += topOf(row) - before;
     this.#stay();

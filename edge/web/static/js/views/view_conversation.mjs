@@ -3,6 +3,7 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { Announcer } from './announcer.mjs';
 import { isLookingAt } from './attention.mjs';
+import { keepFocus } from './focus.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { day, when, writing } from '../shared/format.mjs';
 import { isolate, plural, t, tAs } from '../shared/i18n.mjs';
@@ -282,7 +283,7 @@ export class ConversationView {
     this.items = conversationItems(this.client, c);
     this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), client: this.client, profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
     this.hasEnd = !c.log.ahead;
-    this.#hold(() => this.#edge(c), arrange(this.items, me, c.newAfter, c.newFrom));
+    this.#hold(() => keepFocus(this.scroller, () => this.#edge(c)), arrange(this.items, me, c.newAfter, c.newFrom));
     const awaitsNewer = c.log.ahead && this.client.connection.state !== 'online';
     if (awaitsNewer) setText(this.laterEdge, t('Newer messages will load when you’re back online.'));
     else setText(this.laterEdge, c.log.lacksNewer ? NEWER_UNAVAILABLE : '');
@@ -312,7 +313,7 @@ export class ConversationView {
         this.client.on.changed();
       }
     }
-    this.missed.update(c, this.client.me);
+    keepFocus(this.scroller, () => this.missed.update(c, this.client.me));
     this.#jump(c);
   }
 
@@ -426,11 +427,10 @@ export class ConversationView {
   }
 
   #edge(c) {
-    const again = h('button', { class: 'link', type: 'button', onclick: () => this.client.pages.load(c) }, t('Retry'));
     const isOnline = this.client.connection.state === 'online';
     const retention = plural(c.retentionDays,
       'Messages are deleted after {count} day.', 'Messages are deleted after {count} days.');
-    if (c.error) this.edge.replaceChildren(`${t('Couldn’t load messages.')} ${c.error} `, again);
+    if (c.error) this.#offerRetry(c);
     else if (!c.member) setText(this.edge, NOT_A_MEMBER);
     else if (c.log.local.isShown) setText(this.edge, SOME_UNAVAILABLE);
     else if (c.log.lacksOlder) setText(this.edge, this.items.length > 0 ? OLDER_UNAVAILABLE : UNAVAILABLE);
@@ -440,6 +440,13 @@ export class ConversationView {
     else if (c.retentionDays) setText(this.edge, retention);
     else if (c.expiredBefore) setText(this.edge, t('Earlier messages were deleted by a retention policy.'));
     else setText(this.edge, this.items.length === 0 ? t('No messages yet') : BEGINNING);
+  }
+
+  #offerRetry({ error }) {
+    const [text, label] = [`${t('Couldn’t load messages.')} ${error} `, t('Retry')];
+    if (this.edge.textContent === text + label) return;
+    const load = () => this.client.pages.load(this.conversation);
+    this.edge.replaceChildren(text, h('button', { class: 'link', type: 'button', onclick: load }, label));
   }
 
   #offerOlder() {
@@ -455,7 +462,7 @@ export class ConversationView {
 
   // jump says how much there is below what is in view.
   #jump(c) {
-    this.jump.hidden = this.stick;
+    keepFocus(this.scroller, () => { this.jump.hidden = this.stick; });
     if (this.stick) return;
     const { number, isMinimum } = newsBelow(c, this.items, this.client.me);
     const label = isMinimum
