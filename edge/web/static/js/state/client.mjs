@@ -21,7 +21,7 @@ import { ACTIVE, addressed, calls } from '../shared/mentions.mjs';
 import { Hails } from './hails.mjs';
 import { Marks } from './marks.mjs';
 import { Notify } from './notify.mjs';
-import { Outbox } from './outbox.mjs';
+import { Outbox, unsentKey } from './outbox.mjs';
 import { Pages } from './pages.mjs';
 import { Pins } from './pins.mjs';
 import { Profiles } from './profiles.mjs';
@@ -300,8 +300,14 @@ export class Client {
   // known is its target (Encrypted.targetOf), in case that is no longer loaded.
   // finalText is a promise of its text with emoji in place of their codes, for which it waits too.
   send(conv, { text, kind = 'message', ref, thread, inThread, files }, { draft = '', known, finalText } = {}) {
+    if (kind === 'delete' && unsentKey(ref) && this.outbox.withdraw(unsentKey(ref))) {
+      this.sender.flush();
+      return;
+    }
+
     const mentions = WORDED.has(kind) ? this.mentionsIn(this.get(conv), text) : undefined;
-    const target = this.encrypted.targetOf(conv, ref) ?? known;
+    const unsent = isEncrypted(conv) ? this.outbox.targetOf(ref) : undefined;
+    const target = this.encrypted.targetOf(conv, ref) ?? known ?? unsent;
     const message = { conv, text, kind, ref, thread, inThread, mentions, files, target };
     const item = this.files.of(draft).length > 0 ? this.attachments.add(message, draft) : this.outbox.add(message);
     if (finalText) this.sender.hold(item, finalText.then((final) => this.#reword(item, final)));

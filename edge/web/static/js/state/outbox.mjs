@@ -6,7 +6,7 @@
 // however often it is sent, it is said once. Only a forward whose original is unavailable lets later messages pass.
 //
 // An edit of an unsent message refers to it by its key, and waits for its ID. It never changes the message's own text,
-// which this or another tab may have sent already.
+// which this or another tab may have sent already. The removal of a reaction that may have been sent waits likewise.
 
 import { t } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
@@ -100,6 +100,15 @@ export class Outbox {
     return this.of(conv).find((item) => item.state !== 'failed' && !isWaiting(item));
   }
 
+  /**
+   * Returns what an encrypted change of an unsent event must sign, as Encrypted.targetOf does for a sent one.
+   * @param {string} [ref]
+   */
+  targetOf(ref) {
+    const key = unsentKey(ref);
+    return key && { from: this.user, key };
+  }
+
   /** @param {string} key */
   has(key) {
     return this.items.some((item) => item.key === key);
@@ -111,6 +120,17 @@ export class Outbox {
    */
   editsOf(key) {
     return this.items.filter(({ ref }) => ref === UNSENT + key);
+  }
+
+  /**
+   * Discards an item unless a tab may have sent it, and reports whether it is gone.
+   * @param {string} key
+   */
+  withdraw(key) {
+    const item = this.items.find((i) => i.key === key);
+    if (item?.tried || this.refresh(key)?.tried) return false;
+    this.settle(key);
+    return true;
   }
 
   /** Queues the edits of a message that has become an event, or discards them with the message. */
@@ -279,6 +299,10 @@ export class Outbox {
     if (item?.state !== 'sending' && item?.state !== 'queued') return 0; // another tab has got further
     if (item.forward && code === 'unavailable' && reason === 'history') {
       this.#awaitOriginal(item);
+      return 0;
+    }
+    if (!LATER.has(code) && item.kind === 'reaction' && this.editsOf(key).length > 0) { // the user has removed it
+      this.settle(key);
       return 0;
     }
     if (!LATER.has(code)) {
