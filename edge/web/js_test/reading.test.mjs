@@ -171,3 +171,44 @@ test('ranges merge where they touch', () => {
   assert.deepEqual([0, 4, 5, 6].map((seq) => ranges.endFrom('a', seq)), [4, 4, 5, 8]);
   assert.deepEqual(ranges.beyond(new Map([['a', 4]])), [['a', 7, 8]]);
 });
+
+const naming = (seq, more) => local(seq, { text: '@alice', mentions: ['alice'], ...more });
+const mentions = (t) => t.conv.counter.total.mentions;
+
+/** Sees a new mention while the messages from 3 to 8 are skipped, and returns the requests about threads. */
+async function seeMention(mention, thread) {
+  const t = await open(locals(1, 9), { kind: 'room', read: `${US}:2`, unread: { messages: 7 } });
+  await t.socket.frame(mention);
+  await look(t, local(9), mention);
+  const response = { t: 'thread', conv: CONV, root: mention.ref, following: true, ...thread };
+  if (thread) await t.socket.answer('thread', response);
+  assert.equal(await mark(t), undefined);
+  return { t, marks: t.socket.take('thread').filter(({ upto }) => upto).map(({ root, upto }) => [root, upto]) };
+}
+
+test('a mention that is seen behind unread messages is read by the mark of its thread', async () => {
+  const { t, marks } = await seeMention(naming(10));
+  assert.deepEqual([marks, mentions(t), unread(t)], [[[`${US}/10`, `${US}:10`]], 0, 6]);
+
+  const reply = await seeMention(naming(10, { ref: `${US}/1` }), { unread: 1, unread_in_room: 1 });
+  assert.deepEqual([reply.marks, mentions(reply.t)], [[[`${US}/1`, `${US}:10`]], 0]);
+});
+
+test('a seen mention stays, as on other devices, if its mark would pass unread replies', async () => {
+  const mention = naming(10, { ref: `${US}/1` });
+  const { t, marks } = await seeMention(mention, { unread: 2, unread_in_room: 1, unread_in_thread: 1 });
+  await look(t, local(9), mention);
+  assert.deepEqual([marks, mentions(t), t.client.threads.isUnread(t.conv, mention)], [[], 1, true]);
+});
+
+test('a mention that another device has read ahead leaves the count, also when the room is opened', async () => {
+  const about = { kind: 'room', read: `${US}:2`, unread: { messages: 7, mentions: 1 }, head: `${US}:9` };
+  const t = await Tab.start({ conversations: [conversation(about)] });
+  await t.socket.frame({ t: 'thread_mark', conv: CONV, root: `${US}/9`, read: `${US}:9` });
+  about.unread = { messages: 7, read_mentions: [`${US}/9`] };
+  await t.socket.answer('info', conversation(about));
+  assert.equal(mentions(t), 0);
+
+  const fresh = await open([...locals(1, 8), naming(9)], about);
+  assert.deepEqual([mentions(fresh), unread(fresh)], [0, 7]);
+});

@@ -47,12 +47,19 @@ export function* checkEntry(s, tab, room) {
   const isMuted = (settings.convs?.[c.id] ?? 'all') !== 'all';
   const isMarked = Boolean(settings.marked_unread?.includes(c.id));
   const unread = [...new Set([...inRoom, ...inThreads])];
-  const calling = unread.filter((message) => message.mentions.includes(me)
-    || (inRoom.includes(message) && (message.mentions.includes('@room') || s.isHailed(c.id, message))));
+  const isNamed = (message) => message.mentions.includes(me)
+    || (inRoom.includes(message) && message.mentions.includes('@room'));
+  const named = unread.filter((message) => isNamed(message) && !info.unread?.read_mentions?.includes(message.id));
+  const hailed = inRoom.filter((message) => !isNamed(message) && s.isHailed(c.id, message));
+  const calling = [...named, ...hailed];
 
   yield* counts('all unread', { number: client.countsOf(c).messages, isMinimum }, unread, hasSeen);
   const { count, isBold } = badgeOf(client, c);
   yield* counts('badge', { number: count, isMinimum }, room.isDirect && !isMuted ? unread : calling, hasSeen);
+  if (!isMinimum) { // having seen it here doesn't clear a mention that other devices show
+    const elsewhere = named.filter((message) => inRoom.includes(message));
+    yield* between('mentions', c.counter.total.mentions, elsewhere.length, elsewhere.length + hailed.length);
+  }
   if (isMarked) yield* equal('bold when marked as unread', [isBold, client.isUnread(c)], [true, true]);
   else if (!isMuted || unread.length === 0) {
     yield* counts('bold', { number: Number(isBold), isMinimum: isBold }, unread, hasSeen);

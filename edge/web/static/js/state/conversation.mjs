@@ -9,7 +9,7 @@ import { Reading } from './reading.mjs';
 import { Retry } from './retries.mjs';
 import { countReply, repliesTo } from './summaries.mjs';
 import { ThreadMark } from './thread_mark.mjs';
-import { Unread } from './unread.mjs';
+import { isMessage, Unread } from './unread.mjs';
 
 const LISTED = new Set(['message', 'join', 'leave']); // what the list shows
 const isListed = (event, log) =>
@@ -46,11 +46,11 @@ export class Conversation {
     this.restored = false; // from the archive, and not confirmed yet
     this.stale = false; // its cursor did not fit into hello: its head must be requested
     this.last = null; // the event that the list shows
-    this.counter = new Unread();
+    this.threads = new Map(); // first message -> ThreadMark
+    this.counter = new Unread(this.threads);
     this.reading = new Reading(this);
     /** @type {any[]} the members according to the server: of a room once it has been opened, its first page */
     this.listed = [];
-    this.threads = new Map(); // first message -> ThreadMark
     this.pins = []; // the pinned messages, once it has been opened
     /** @type {string[] | null} the IDs of the other pinned messages, which are unavailable; null while unknown */
     this.skippedPins = null;
@@ -91,6 +91,7 @@ export class Conversation {
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
     unread.mentions -= this.counter.hails.size; // Hails keeps those
+    if (this.counter.readMentions.size > 0) unread.read_mentions = [...this.counter.readMentions];
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, threads, group: this.isGroup, ...settings,
@@ -323,7 +324,24 @@ export class Conversation {
   recount(me) {
     const { log } = this;
     if (!log.loaded || log.ahead || !Cursor.covers(this.read, log.start)) return;
-    this.countFrom(log.events.filter((event) => !this.reading.has(event)), me);
+    const mentions = new Set(this.seenMentions(me));
+    this.countFrom(log.events.filter((event) => !this.reading.has(event) || mentions.has(event)), me);
+  }
+
+  /** Reports whether an event is a mention in the room that no mark covers. Seeing it isn't enough to clear it. */
+  isUnreadMention(event, me) {
+    return !Cursor.has(this.read, event) && isMessage(event, me) && this.counter.calls(event, me);
+  }
+
+  /** Returns the held mentions that the user has seen, but that other devices still show as unread. */
+  seenMentions(me) {
+    const { log, reading } = this;
+    const seen = log.events.filter((event) => this.isUnreadMention(event, me) && reading.has(event));
+    if (seen.length === 0) return seen;
+
+    const deleted = new Set(log.all.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
+    const firstCopy = ({ from, key }) => log.events.find((other) => other.from === from && other.key === key);
+    return seen.filter((event) => !deleted.has(idOf(event)) && firstCopy(event) === event);
   }
 
   /** Counts again, from all unread events. Only the server has counted the replies that a sparse log lacks. */

@@ -107,7 +107,8 @@ export class Threads {
    */
   isUnread(c, event) {
     const mark = c.threads.get(rootOf(event) ?? idOf(event)) ?? new ThreadMark(c);
-    return event.from !== this.#client.me && !mark.has(event);
+    const { me } = this.#client;
+    return event.from !== me && (!mark.has(event) || c.isUnreadMention(event, me));
   }
 
   /**
@@ -513,5 +514,11 @@ export class Threads {
     const stored = Cursor.parse(read);
     Object.assign(mark, { following, isCurrent: true, stored, read: Cursor.max(mark.read, stored) });
     this.#refresh(c, root);
+
+    // The server's count, or one that is on its way, doesn't say which messages its mentions are.
+    const mayBeCounted = c.counter.mentions > 0 || (c.asking && c.isUnread);
+    if (!mayBeCounted || Cursor.covers(c.read, stored)) return;
+    c.counter.isExact = false;
+    this.#client.directory.onMark(c);
   }
 }

@@ -2,6 +2,7 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { idOf } from './log.mjs';
+import { rootOf } from './summaries.mjs';
 import { parseId, UnreadEdits } from './unread_edits.mjs';
 
 const MOST = 200; // messages whose IDs are known
@@ -12,7 +13,12 @@ export const isMessage = ({ kind, from, text, data, files, in_thread: isInThread
   (kind === 'message' || kind === 'call_missed') && !imported && from !== me && !isInThread && Boolean(text || data || files));
 
 export class Unread {
-  constructor() {
+  #threads;
+
+  /** @param {Map<string, {read: Map<string, number>}>} threads the user's marks, by first message */
+  constructor(threads = new Map()) {
+    this.#threads = threads;
+    this.readMentions = new Set(); // IDs of the mentions that the server has left out: see isReadAhead
     this.upto = new Map(); // cursor of what the numbers cover
     this.counted = new Map(); // the read mark from which they start
     this.messages = 0;
@@ -22,7 +28,7 @@ export class Unread {
     this.isCut = false; // the server may count further if it is asked about this conversation alone
     this.followed = new Map(); // cursor up to which no event has been missed since the server's count
     this.hidden = { replies: 0, mentions: 0 }; // unread by the room's mark, but in threads
-    this.news = new Map(); // id -> {origin, seq, isCall}: messages that the numbers do not cover
+    this.news = new Map(); // id -> {origin, seq, thread, isCall}: messages that the numbers do not cover
     this.hails = new Map(); // id -> {origin, seq}: messages whose @here reached the user, which the server doesn't know
     this.edits = new UnreadEdits();
     this.missesEdit = false; // an edit may have changed the numbers, so the server must count again
@@ -37,7 +43,10 @@ export class Unread {
     const more = isMinimum && !unread?.more_only_in_threads;
     if (!Cursor.covers(this.followed, all)) for (const edit of this.edits.latest.values()) edit.isCounted = false;
     const isCurrent = this.isExact && !this.isCut && Cursor.covers(this.followed, all);
-    if (unread && more && !this.missesEdit && isCurrent && Cursor.covers(this.counted, seen)) return; // a minimum adds nothing
+    const hasReadMore = unread?.read_mentions?.some((id) => !this.readMentions.has(id));
+    const isSame = !this.missesEdit && !hasReadMore && isCurrent && Cursor.covers(this.counted, seen);
+    if (unread && more && isSame) return; // a minimum adds nothing
+    this.readMentions = new Set(unread?.read_mentions);
     Object.assign(this, { messages, mentions, more, upto: upto === undefined ? all : Cursor.parse(upto), isExact: true });
     this.isCut = Boolean(unread) && more;
     this.followed = new Map(this.upto);
@@ -77,8 +86,22 @@ export class Unread {
       if (event.mentions?.includes(me)) this.hidden.mentions++;
     }
     if (!isMessage(event, me) || Cursor.has(read, event) || Cursor.has(this.upto, event)) return;
-    this.news.set(idOf(event), { origin, seq, isCall: this.edits.calls(event, me) });
+    this.news.set(idOf(event), { origin, seq, thread: rootOf(event), isCall: this.edits.calls(event, me) });
     if (this.news.size > MOST) this.#fold(read);
+  }
+
+  /**
+   * Reports whether its thread's mark covers a message in the room. It is then no unread mention on any device.
+   * @param {{origin: string, seq: number, ref?: string, thread?: string}} event
+   */
+  isReadAhead(event) {
+    const mark = this.#threads.get(rootOf(event) ?? idOf(event));
+    return this.readMentions.has(idOf(event)) || (mark !== undefined && Cursor.has(mark.read, event));
+  }
+
+  /** Reports whether a message that is beyond the room's mark counts as a mention. */
+  calls(event, me) {
+    return this.edits.calls(event, me) && !this.isReadAhead(event);
   }
 
   /** Applies a new edit to the count of mentions. */
@@ -117,7 +140,7 @@ export class Unread {
     const isCounted = (e) => Cursor.has(this.upto, e) && !Cursor.has(this.counted, e) && !deleted.has(idOf(e));
     const passed = events.filter((event) => isMessage(event, me) && Cursor.has(read, event) && isCounted(event));
     this.messages = Math.max(0, this.messages - passed.length);
-    this.mentions = Math.max(0, this.mentions - passed.filter((event) => this.edits.calls(event, me)).length);
+    this.mentions = Math.max(0, this.mentions - passed.filter((event) => this.calls(event, me)).length);
     this.counted = read;
   }
 
@@ -134,7 +157,9 @@ export class Unread {
 
   get total() {
     const news = [...this.news.values()];
-    return { messages: this.messages + news.length, mentions: this.mentions + news.filter(({ isCall }) => isCall).length + this.hails.size, more: this.more };
+    const calling = news.filter((message) => message.isCall && !this.isReadAhead(message));
+    const mentions = this.mentions + calling.length + this.hails.size;
+    return { messages: this.messages + news.length, mentions, more: this.more };
   }
 
   #forget(cursor, known = this.news) {

@@ -40,7 +40,7 @@ export class MissedView {
     const text = isLate
       ? plural(amount, '{count} earlier message arrived', '{count} earlier messages arrived', { count })
       : plural(amount, '{count} new message above', '{count} new messages above', { count });
-    this.mention.hidden = !missed.some((event) => c.counter?.edits.calls(event, me) ?? calls(event, me));
+    this.mention.hidden = !missed.some((event) => c.counter?.calls(event, me) ?? calls(event, me));
     setText(this.text, text);
     const withMention = isLate
       ? plural(amount, '{count} earlier message arrived. You were mentioned.',
