@@ -13,6 +13,11 @@ func TestLateMessages(t *testing.T) {
 	browser.RunWithPage(t, "late.test.mjs")
 }
 
+func TestAnswersBeforeCatchingUp(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "answers.test.mjs")
+}
+
 func TestPlaceInTheTimeline(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	browser.RunWithPage(t, "place.test.mjs")

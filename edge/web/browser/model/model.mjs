@@ -4,6 +4,7 @@
 import { Scenario } from './scenario.mjs';
 import { COMMANDS } from './commands.mjs';
 import { SCENES } from './scenes.mjs';
+import { ANSWERS } from './scenes_answers.mjs';
 import { BROWSER } from './scenes_browser.mjs';
 import { COSTS } from './scenes_costs.mjs';
 import { ERRORS } from './scenes_errors.mjs';
@@ -22,7 +23,7 @@ const REPORTED_FRAMES = 120;
 const REPORTED_LENGTH = 400; // characters of each
 const STEPS = {
   ...OTHERS, ...USER, ...FAULTS, ...COMMANDS,
-  ...SCENES, ...BROWSER, ...COSTS, ...ERRORS, ...LISTS, ...OUTAGES, ...PAGING, ...RECONNECTS,
+  ...SCENES, ...ANSWERS, ...BROWSER, ...COSTS, ...ERRORS, ...LISTS, ...OUTAGES, ...PAGING, ...RECONNECTS,
 };
 
 const seed = Number(process.argv[2]);
