@@ -57,6 +57,7 @@ export class Conversation {
     this.pinsRetry = new Retry();
     /** @type {import('./blocked_jump.mjs').BlockedJump | null} */
     this.blockedJump = null;
+    this.asking = ''; // 'once' or 'again' while Directory requests its description
     this.loading = false;
     this.waiting = []; // called when it ends
     this.error = ''; // why the last page failed
