@@ -1,14 +1,12 @@
 package accounts
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -62,35 +60,20 @@ func (d *Directory) FindProfiles(ctx context.Context, text string, limit int) ([
 		others, err = d.findWords(ctx, unfolded, limit)
 		found = combine(found, others)
 	}
+	if split := splitUnspaced(words); err == nil && !found.More && len(split) > len(words) {
+		var others shard.FoundProfiles // the name may have a space where the text has none
+		others, err = d.findWords(ctx, split, limit)
+		others.Profiles = MatchProfiles(text, others.Profiles)
+		found = combine(found, others)
+	}
 
 	all := found.Profiles
 	if err == nil && found.More && event.CheckUser(user) == nil {
 		var named []*logpb.Profile
 		named, err = d.Profiles(ctx, []string{user, strings.ToLower(user)})
-		isHidden := func(x *logpb.Profile) bool { return x.GetIsDeactivated() || len(x.GetWords()) == 0 }
-		all = append(all, slices.DeleteFunc(named, isHidden)...)
+		all = append(all, slices.DeleteFunc(named, isUnlisted)...)
 	}
-
-	name := fold.Name(text)
-	exactness := make(map[string]int)
-	for _, x := range all {
-		if strings.EqualFold(x.GetUser(), user) {
-			exactness[x.GetUser()] = 2
-		} else if fold.Name(x.GetName()) == name {
-			exactness[x.GetUser()] = 1
-		}
-	}
-
-	slices.SortFunc(all, func(a, b *logpb.Profile) int {
-		return cmp.Or(
-			cmp.Compare(exactness[b.GetUser()], exactness[a.GetUser()]),
-			cmp.Compare(a.GetName(), b.GetName()),
-			cmp.Compare(a.GetUser(), b.GetUser()),
-		)
-	})
-	return slices.CompactFunc(all, func(a, b *logpb.Profile) bool {
-		return a.GetUser() == b.GetUser()
-	}), found.More, err
+	return sortByExactness(text, all), found.More, err
 }
 
 func (d *Directory) findWords(ctx context.Context, words []string, limit int) (shard.FoundProfiles, error) {

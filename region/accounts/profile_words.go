@@ -23,6 +23,13 @@ func nameWords(text string) []string { return unfoldedWords(fold.Text(text)) }
 // unfoldedWords returns the words of a text in lower case and without marks, each once. Profiles that were saved up to
 // entry version 4 have such words in Arabic and Greek names.
 func unfoldedWords(text string) []string {
+	words := wordsInOrder(text)
+	slices.Sort(words)
+	return slices.Compact(words)
+}
+
+// wordsInOrder splits a text into words, in lower case and without marks.
+func wordsInOrder(text string) []string {
 	unmarked := strings.Map(func(r rune) rune {
 		if unicode.Is(unicode.Mn, r) {
 			return -1
@@ -30,9 +37,7 @@ func unfoldedWords(text string) []string {
 		return r
 	}, strings.ToLower(norm.NFKD.String(text)))
 
-	words := strings.FieldsFunc(unmarked, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) })
-	slices.Sort(words)
-	return slices.Compact(words)
+	return strings.FieldsFunc(unmarked, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsNumber(r) })
 }
 
 // ProfileWords returns the words in a user's display name and username, by which the user is found. In scripts without

@@ -136,7 +136,7 @@ func (r Reader) matchingProfiles(users, words []string) (matches []*logpb.Profil
 		return nil, err
 	}
 	profiles = slices.DeleteFunc(profiles, func(x *logpb.Profile) bool {
-		return slices.ContainsFunc(words, func(word string) bool { return !hasWord(x, word) })
+		return slices.ContainsFunc(words, func(word string) bool { return !HasWord(x, word) })
 	})
 	err = r.MarkDeactivated(profiles)
 
@@ -152,7 +152,8 @@ func (r Reader) matchingProfiles(users, words []string) (matches []*logpb.Profil
 	return matches, err
 }
 
-func hasWord(x *logpb.Profile, part string) bool {
+// HasWord reports whether a word of a search matches a profile.
+func HasWord(x *logpb.Profile, part string) bool {
 	matches := strings.HasPrefix
 	if utf8.RuneCountInString(part) >= minInnerLetters {
 		matches = strings.Contains
