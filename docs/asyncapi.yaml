@@ -1379,6 +1379,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         text: { type: string, maxLength: 128, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.' }
         limit: { type: integer, minimum: 1, maximum: 50, default: 50 }
+        conv: { $ref: '#/components/schemas/conv', description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`.' }
     client.push:
       type: object
       required: [t, id, subscription]
@@ -1854,6 +1855,8 @@ components:
         users: { type: array, items: { $ref: '#/components/schemas/profile' }, description: 'For `users`, in the requested order.' }
         can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it, and ignore those fields.' }
         incomplete: { type: boolean, description: 'For `find`, the text is so common that matching users may be missing. Ask the user to type more.' }
+        conv: { $ref: '#/components/schemas/conv', description: 'For `find`, the conversation whose members were searched.' }
+        members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'With `conv`, the home region and role of each user, in the same order.' }
     server.mark:
       type: object
       description: 'Other members'' marks are sent only when they change: at most 7 times in the minute after an event, and then once a minute.'

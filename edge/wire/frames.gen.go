@@ -3190,6 +3190,9 @@ type Find struct {
 	// anywhere. Case and accents are ignored.
 	Text  string
 	Limit int
+	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
+	// that the response has `conv`.
+	Conv event.Conv
 }
 
 // Type returns "find".
@@ -3205,6 +3208,9 @@ func (f *Find) appendTo(dst []byte) []byte {
 	if f.Limit != 0 {
 		dst = appendInt(append(dst, `,"limit":`...), f.Limit)
 	}
+	if !f.Conv.IsZero() {
+		dst = appendConv(append(dst, `,"conv":`...), f.Conv)
+	}
 	return append(dst, '}')
 }
 
@@ -3212,6 +3218,7 @@ func (f *Find) decode(r reader) *Error {
 	f.ID = r.positive("id")
 	f.Text = r.str("text", MaxFindText)
 	f.Limit = int(r.integer("limit", 1, MaxFound, MaxFound))
+	f.Conv = r.optConv("conv")
 	return r.err
 }
 
@@ -3295,6 +3302,10 @@ type Profiles struct {
 	CanSetStatus bool
 	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
 	Incomplete bool
+	// For `find`, the conversation whose members were searched.
+	Conv event.Conv
+	// With `conv`, the home region and role of each user, in the same order.
+	Members []Member
 }
 
 // Type returns "profiles".
@@ -3313,6 +3324,12 @@ func (f *Profiles) appendTo(dst []byte) []byte {
 	if f.Incomplete {
 		dst = appendBool(append(dst, `,"incomplete":`...), f.Incomplete)
 	}
+	if !f.Conv.IsZero() {
+		dst = appendConv(append(dst, `,"conv":`...), f.Conv)
+	}
+	if len(f.Members) > 0 {
+		dst = appendItems(append(dst, `,"members":`...), f.Members, appendMember)
+	}
 	return append(dst, '}')
 }
 
@@ -3321,6 +3338,8 @@ func (f *Profiles) decode(r reader) *Error {
 	f.Users = objects(&r, "users", (*reader).profile)
 	f.CanSetStatus = r.boolean("can_set_status")
 	f.Incomplete = r.boolean("incomplete")
+	f.Conv = r.optConv("conv")
+	f.Members = objects(&r, "members", (*reader).member)
 	return r.err
 }
 

@@ -110,6 +110,7 @@ func clientFrames() []ClientFrame {
 		&SetProfile{ID: 17, Status: new(""), HidesTime: new(false)},
 		&GetProfiles{ID: 18, Users: []string{"bob", "carol"}},
 		&Find{ID: 19, Text: "ann", Limit: 10},
+		&Find{ID: 19, Text: "ann", Limit: 10, Conv: convA},
 		&Search{ID: 24, Query: `from:bob "tea time"`, Order: OrderNewest, Limit: 50},
 		&Search{ID: 24, Query: "茶", Conv: convB, Order: OrderBest, After: "c2l4", Limit: 10},
 		&Search{ID: 24, Query: "on:2026-12-24", Order: OrderNewest, Limit: 50, TimeZone: "Europe/Berlin"},
@@ -236,6 +237,10 @@ func serverFrames() []ServerFrame {
 		&Profile{User: "bob", HidesTime: true},
 		&Profiles{Re: 18, Users: []Profile{{User: "alice", HidesTime: true}}, CanSetStatus: true},
 		&Profiles{Re: 19, Users: []Profile{{User: "alice"}}, Incomplete: true},
+		&Profiles{
+			Re: 19, Users: []Profile{{User: "bob"}}, Conv: convA,
+			Members: []Member{{User: "bob", Home: "eu-west", Role: event.RoleMember}},
+		},
 		&Profiles{Re: 18, Users: []Profile{{User: "bob", Status: "Out", StatusUntil: 1790000000000, TimeZone: "UTC"}}},
 		&Profile{User: "alice:alerts", IsBot: true, IsDeactivated: true},
 		&Profiles{Re: 18, Users: []Profile{{User: "alice:alerts", IsBot: true, IsDeactivated: true}}},

@@ -2746,6 +2746,7 @@ type MembersQuery struct {
 	After         string                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
 	Limit         uint32                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	ReceiptsUpTo  uint32                 `protobuf:"varint,4,opt,name=receipts_up_to,json=receiptsUpTo,proto3" json:"receipts_up_to,omitempty"` // asks for receipts, if the conversation has at most this many members
+	Among         []string               `protobuf:"bytes,5,rep,name=among,proto3" json:"among,omitempty"`                                      // asks only for these users; earlier leaders return the first page instead
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2806,6 +2807,13 @@ func (x *MembersQuery) GetReceiptsUpTo() uint32 {
 		return x.ReceiptsUpTo
 	}
 	return 0
+}
+
+func (x *MembersQuery) GetAmong() []string {
+	if x != nil {
+		return x.Among
+	}
+	return nil
 }
 
 type PageQuery struct {
@@ -4447,12 +4455,13 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1a\n" +
 	"\bcomplete\x18\x02 \x01(\rR\bcomplete\x12 \n" +
 	"\vwith_hidden\x18\xfc\x11 \x01(\bR\n" +
-	"withHidden\"t\n" +
+	"withHidden\"\x8a\x01\n" +
 	"\fMembersQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x03 \x01(\rR\x05limit\x12$\n" +
-	"\x0ereceipts_up_to\x18\x04 \x01(\rR\freceiptsUpTo\"\xeb\x03\n" +
+	"\x0ereceipts_up_to\x18\x04 \x01(\rR\freceiptsUpTo\x12\x14\n" +
+	"\x05among\x18\x05 \x03(\tR\x05among\"\xeb\x03\n" +
 	"\tPageQuery\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
 	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +

@@ -2949,6 +2949,15 @@ func (m *MembersQuery) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if len(m.Among) > 0 {
+		for iNdEx := len(m.Among) - 1; iNdEx >= 0; iNdEx-- {
+			i -= len(m.Among[iNdEx])
+			copy(dAtA[i:], m.Among[iNdEx])
+			i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Among[iNdEx])))
+			i--
+			dAtA[i] = 0x2a
+		}
+	}
 	if m.ReceiptsUpTo != 0 {
 		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.ReceiptsUpTo))
 		i--
@@ -6103,6 +6112,12 @@ func (m *MembersQuery) SizeVT() (n int) {
 	}
 	if m.ReceiptsUpTo != 0 {
 		n += 1 + protohelpers.SizeOfVarint(uint64(m.ReceiptsUpTo))
+	}
+	if len(m.Among) > 0 {
+		for _, s := range m.Among {
+			l = len(s)
+			n += 1 + l + protohelpers.SizeOfVarint(uint64(l))
+		}
 	}
 	n += len(m.unknownFields)
 	return n
@@ -12727,6 +12742,38 @@ func (m *MembersQuery) UnmarshalVT(dAtA []byte) error {
 					break
 				}
 			}
+		case 5:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Among", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Among = append(m.Among, string(dAtA[iNdEx:postIndex]))
+			iNdEx = postIndex
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -151,20 +151,27 @@ func (s Shard) Members(ctx context.Context, conv event.Conv, user, afterUser str
 func (s Shard) MembersWithReceipts(
 	ctx context.Context, conv event.Conv, user, afterUser string, limit, maxMembers int,
 ) (Members, error) {
-	return membersQuery.ask(ctx, s, membersArgs{conv, user, afterUser, limit, maxMembers})
+	return membersQuery.ask(ctx, s, membersArgs{conv, user, afterUser, limit, maxMembers, nil})
+}
+
+// MembersAmong returns those of some users who are members, in the same order. A leader of an earlier version returns
+// the first page of all members instead, which has More if the result may be incomplete.
+func (s Shard) MembersAmong(ctx context.Context, conv event.Conv, user string, among []string) (Members, error) {
+	return membersQuery.ask(ctx, s, membersArgs{conv: conv, user: user, limit: len(among), among: among})
 }
 
 type membersArgs struct {
 	conv         event.Conv
 	user, after  string
 	limit        int
-	receiptsUpTo int // 0 for no receipts
+	receiptsUpTo int      // 0 for no receipts
+	among        []string // if set, only these users are looked up
 }
 
 var membersQuery = register(query[membersArgs, Members]{
 	isBulk: true,
 	encodeRequest: func(q membersArgs) *request {
-		x := &querypb.MembersQuery{Conv: q.conv[:], After: q.after, Limit: toUint32(q.limit)}
+		x := &querypb.MembersQuery{Conv: q.conv[:], After: q.after, Limit: toUint32(q.limit), Among: q.among}
 		x.ReceiptsUpTo = toUint32(q.receiptsUpTo)
 		return &request{Of: &querypb.AskRequest_Members{Members: x}, Member: q.user}
 	},
@@ -176,10 +183,15 @@ var membersQuery = register(query[membersArgs, Members]{
 			after:        x.GetAfter(),
 			limit:        int(x.GetLimit()),
 			receiptsUpTo: int(x.GetReceiptsUpTo()),
+			among:        x.GetAmong(),
 		}, nil
 	},
 	read: func(l leader, q membersArgs) (m Members, err error) {
-		m.List, m.More, err = l.Members(q.conv, q.after, q.limit)
+		if len(q.among) > 0 {
+			m.List, err = l.MembersAmong(q.conv, q.among)
+		} else {
+			m.List, m.More, err = l.Members(q.conv, q.after, q.limit)
+		}
 		if err == nil && q.receiptsUpTo > 0 {
 			m.Receipts, err = l.Receipts(q.conv, m.List, q.receiptsUpTo)
 		}

@@ -77,6 +77,7 @@ func examples(f *fixture) []example {
 		call(shard.Shard.ConversationsWithout, "ben", []event.Conv{f.room, event.NewRoom()}),
 		call(shard.Shard.ReadUpTo, f.room, "ben"),
 		call(shard.Shard.Members, f.room, "ben", "ann", 1),
+		call(shard.Shard.MembersAmong, f.room, "ben", []string{"ben", "outsider"}),
 		call(shard.Shard.MembersWithReceipts, f.room, "ben", "", 10, 100),
 		call(shard.Shard.Invitations, f.room),
 		call(shard.Shard.Pins, f.room, "ben"),

@@ -384,6 +384,8 @@ export type FindRequest = {
   /** Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored. */
   text: string;
   limit?: number;
+  /** Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. */
+  conv?: string;
 };
 
 /** Adds a browser's Web Push subscription. */
@@ -1019,6 +1021,10 @@ export type ProfilesFrame = {
   can_set_status?: true;
   /** For `find`, the text is so common that matching users may be missing. Ask the user to type more. */
   incomplete?: true;
+  /** For `find`, the conversation whose members were searched. */
+  conv?: string;
+  /** With `conv`, the home region and role of each user, in the same order. */
+  members?: Array<Member>;
 };
 
 /** A member's read mark. */

@@ -204,8 +204,12 @@ func markBots(ctx context.Context, s *Session, profiles []wire.Profile) {
 	}
 }
 
-// findUsers responds with the users whom the operator lets this user find.
+// findUsers responds with the users whom the operator lets this user find, or with members of a conversation.
 func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame, error) {
+	if !f.Conv.IsZero() {
+		return findMembers(ctx, s, f)
+	}
+
 	directory := s.Directory()
 	if directory == DirectoryNone {
 		return nil, refusal(state.Forbidden, "text: user search is disabled on this server")

@@ -75,6 +75,12 @@ client:
           Each word must match the start of a word in a display name or username. A word of three or more letters can
           match anywhere. Case and accents are ignored.
       - { name: limit, number: 3, type: integer, min: 1, max: MaxFound, default: MaxFound }
+      - name: conv
+        number: 4900
+        type: conv
+        description: >-
+          Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so
+          check that the response has `conv`.
 
 server:
   - name: profile
@@ -144,3 +150,9 @@ server:
         number: 3500
         type: boolean
         description: For `find`, the text is so common that matching users may be missing. Ask the user to type more.
+      - { name: conv, number: 4900, type: conv, description: "For `find`, the conversation whose members were searched." }
+      - name: members
+        number: 4901
+        type: array
+        items: member
+        description: With `conv`, the home region and role of each user, in the same order.

@@ -3861,8 +3861,11 @@ type Find struct {
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// Each word must match the start of a word in a display name or username. A word of three or more letters can match
 	// anywhere. Case and accents are ignored.
-	Text          string  `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
-	Limit         *uint64 `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	Text  string  `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
+	Limit *uint64 `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
+	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
+	// that the response has `conv`.
+	Conv          *string `protobuf:"bytes,4900,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3916,6 +3919,13 @@ func (x *Find) GetLimit() uint64 {
 		return *x.Limit
 	}
 	return 0
+}
+
+func (x *Find) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
 }
 
 // Adds a browser's Web Push subscription.
@@ -7466,7 +7476,11 @@ type Profiles struct {
 	// and ignore those fields.
 	CanSetStatus *bool `protobuf:"varint,1800,opt,name=can_set_status,json=canSetStatus,proto3,oneof" json:"can_set_status,omitempty"`
 	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
-	Incomplete    *bool `protobuf:"varint,3500,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
+	Incomplete *bool `protobuf:"varint,3500,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
+	// For `find`, the conversation whose members were searched.
+	Conv *string `protobuf:"bytes,4900,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
+	// With `conv`, the home region and role of each user, in the same order.
+	Members       []*Member `protobuf:"bytes,4901,rep,name=members,proto3" json:"members,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7527,6 +7541,20 @@ func (x *Profiles) GetIncomplete() bool {
 		return *x.Incomplete
 	}
 	return false
+}
+
+func (x *Profiles) GetConv() string {
+	if x != nil && x.Conv != nil {
+		return *x.Conv
+	}
+	return ""
+}
+
+func (x *Profiles) GetMembers() []*Member {
+	if x != nil {
+		return x.Members
+	}
+	return nil
 }
 
 // A member's read mark. Other members' marks are sent only when they change: at most 7 times in the minute after an
@@ -11234,12 +11262,14 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"_time_zoneB\f\n" +
 	"\n" +
-	"_hide_time\"O\n" +
+	"_hide_time\"r\n" +
 	"\x04Find\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x12\x19\n" +
-	"\x05limit\x18\x03 \x01(\x04H\x00R\x05limit\x88\x01\x01B\b\n" +
-	"\x06_limit\"\x87\x01\n" +
+	"\x05limit\x18\x03 \x01(\x04H\x00R\x05limit\x88\x01\x01\x12\x18\n" +
+	"\x04conv\x18\xa4& \x01(\tH\x01R\x04conv\x88\x01\x01B\b\n" +
+	"\x06_limitB\a\n" +
+	"\x05_conv\"\x87\x01\n" +
 	"\x04Push\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12F\n" +
 	"\fsubscription\x18\x02 \x01(\v2\".parley.client.v1.PushSubscriptionR\fsubscription\x12\x1c\n" +
@@ -11660,16 +11690,19 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"_time_zoneB\f\n" +
 	"\n" +
-	"_hide_time\"\xbf\x01\n" +
+	"_hide_time\"\x97\x02\n" +
 	"\bProfiles\x12\x0e\n" +
 	"\x02re\x18\x01 \x01(\x04R\x02re\x12/\n" +
 	"\x05users\x18\x02 \x03(\v2\x19.parley.client.v1.ProfileR\x05users\x12*\n" +
 	"\x0ecan_set_status\x18\x88\x0e \x01(\bH\x00R\fcanSetStatus\x88\x01\x01\x12$\n" +
 	"\n" +
 	"incomplete\x18\xac\x1b \x01(\bH\x01R\n" +
-	"incomplete\x88\x01\x01B\x11\n" +
+	"incomplete\x88\x01\x01\x12\x18\n" +
+	"\x04conv\x18\xa4& \x01(\tH\x02R\x04conv\x88\x01\x01\x123\n" +
+	"\amembers\x18\xa5& \x03(\v2\x18.parley.client.v1.MemberR\amembersB\x11\n" +
 	"\x0f_can_set_statusB\r\n" +
-	"\v_incomplete\"\xd3\x01\n" +
+	"\v_incompleteB\a\n" +
+	"\x05_conv\"\xd3\x01\n" +
 	"\n" +
 	"MarkNotice\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\tR\x04conv\x12\x12\n" +
@@ -12287,33 +12320,34 @@ var file_edge_wire_wirepb_wire_proto_depIdxs = []int32{
 	103, // 133: parley.client.v1.Notifications.saved:type_name -> parley.client.v1.Bookmark
 	103, // 134: parley.client.v1.Notifications.unread_from:type_name -> parley.client.v1.Bookmark
 	71,  // 135: parley.client.v1.Profiles.users:type_name -> parley.client.v1.Profile
-	107, // 136: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
-	89,  // 137: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
-	108, // 138: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
-	109, // 139: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
-	107, // 140: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
-	110, // 141: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
-	56,  // 142: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
-	112, // 143: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
-	113, // 144: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
-	113, // 145: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
-	114, // 146: parley.client.v1.Synced.digests:type_name -> parley.client.v1.PartDigest
-	115, // 147: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
-	115, // 148: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
-	85,  // 149: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
-	66,  // 150: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
-	66,  // 151: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
-	92,  // 152: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
-	99,  // 153: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
-	109, // 154: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
-	106, // 155: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
-	66,  // 156: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
-	118, // 157: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
-	158, // [158:158] is the sub-list for method output_type
-	158, // [158:158] is the sub-list for method input_type
-	158, // [158:158] is the sub-list for extension type_name
-	158, // [158:158] is the sub-list for extension extendee
-	0,   // [0:158] is the sub-list for field type_name
+	109, // 136: parley.client.v1.Profiles.members:type_name -> parley.client.v1.Member
+	107, // 137: parley.client.v1.MarkNotice.others:type_name -> parley.client.v1.MemberMark
+	89,  // 138: parley.client.v1.MarkNotice.dm_settings:type_name -> parley.client.v1.DmSettings
+	108, // 139: parley.client.v1.Rooms.rooms:type_name -> parley.client.v1.Room
+	109, // 140: parley.client.v1.Members.members:type_name -> parley.client.v1.Member
+	107, // 141: parley.client.v1.Members.marks:type_name -> parley.client.v1.MemberMark
+	110, // 142: parley.client.v1.Found.results:type_name -> parley.client.v1.FoundMessage
+	56,  // 143: parley.client.v1.Welcome.conversations:type_name -> parley.client.v1.Conversation
+	112, // 144: parley.client.v1.Welcome.limits:type_name -> parley.client.v1.Limits
+	113, // 145: parley.client.v1.Welcome.better:type_name -> parley.client.v1.Place
+	113, // 146: parley.client.v1.Goaway.regions:type_name -> parley.client.v1.Place
+	114, // 147: parley.client.v1.Synced.digests:type_name -> parley.client.v1.PartDigest
+	115, // 148: parley.client.v1.Thread.first:type_name -> parley.client.v1.Preview
+	115, // 149: parley.client.v1.Thread.last_reply:type_name -> parley.client.v1.Preview
+	85,  // 150: parley.client.v1.Threads.threads:type_name -> parley.client.v1.Thread
+	66,  // 151: parley.client.v1.ActivityItem.event:type_name -> parley.client.v1.Event
+	66,  // 152: parley.client.v1.ActivityItem.parent:type_name -> parley.client.v1.Event
+	92,  // 153: parley.client.v1.Unread.edited:type_name -> parley.client.v1.EditedMentions
+	99,  // 154: parley.client.v1.ReactionTotals.counts:type_name -> parley.client.v1.ReactionCount
+	109, // 155: parley.client.v1.Effect.joined:type_name -> parley.client.v1.Member
+	106, // 156: parley.client.v1.PushSubscription.keys:type_name -> parley.client.v1.PushKeys
+	66,  // 157: parley.client.v1.FoundMessage.event:type_name -> parley.client.v1.Event
+	118, // 158: parley.client.v1.FoundMessage.spans:type_name -> parley.client.v1.Span
+	159, // [159:159] is the sub-list for method output_type
+	159, // [159:159] is the sub-list for method input_type
+	159, // [159:159] is the sub-list for extension type_name
+	159, // [159:159] is the sub-list for extension extendee
+	0,   // [0:159] is the sub-list for field type_name
 }
 
 func init() { file_edge_wire_wirepb_wire_proto_init() }

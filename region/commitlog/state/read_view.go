@@ -446,6 +446,26 @@ func (r Reader) Members(conv event.Conv, afterUser string, limit int) (members [
 	return members, more, err
 }
 
+// MembersAmong returns those of some users who are members of a conversation, in the same order.
+func (r Reader) MembersAmong(conv event.Conv, users []string) (members []event.Member, err error) {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil {
+		return nil, err
+	}
+
+	for _, user := range users {
+		membership, err := r.membership(conv, user)
+		if err != nil {
+			return nil, err
+		}
+		if membership != nil && !membership.GetLeft() {
+			home := membership.GetMember().GetHome()
+			members = append(members, event.Member{User: user, Home: home, Role: c.roleOf(membership)})
+		}
+	}
+	return members, nil
+}
+
 // ConversationSnapshot returns what a region needs to start a replica of a conversation, or nil.
 func (r Reader) ConversationSnapshot(id event.Conv) (*logpb.ConversationSnapshot, error) {
 	c, err := r.conversation(id)
