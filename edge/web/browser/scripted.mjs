@@ -27,6 +27,7 @@ export class Scripted {
     this.unreachable = []; // regions that don't answer for the directory of rooms
     this.gate = null; // a promise that pages of history wait for
     this.pages = []; // the current pages that it has sent
+    this.findsMembers = true; // false for a server that ignores the conv of a find
     this.hasCurrentPages = true; // false for a region that isn't upgraded
   }
 
@@ -156,6 +157,17 @@ export class Scripted {
     return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, zone: conv.zone, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members, ...conv.settings };
   }
 
+  #findMembers(conv, { text, limit }) {
+    const words = text.normalize('NFKC').toLowerCase().split(/[^\p{L}\p{N}]+/u);
+    const nameOf = (user) => `${this.profiles.get(user)?.name ?? ''} ${user}`.toLowerCase();
+    const found = conv.users.filter((user) => words.every((word) => nameOf(user).includes(word))).sort();
+    const shown = found.slice(0, limit);
+    return {
+      t: 'profiles', conv: conv.id, users: shown.map((user) => this.#profileOf(user)), incomplete: found.length > limit,
+      members: shown.map((user) => ({ user, home: this.homes[user], role: user === conv.owner ? 'owner' : 'member' })),
+    };
+  }
+
   #receive(session, { t, id, ...frame }) {
     const answer = (what) => session.send({ re: id, ...what });
     try {
@@ -207,6 +219,10 @@ export class Scripted {
         answer({ t: 'ok' });
         break;
       case 'find': {
+        if (conv && this.findsMembers) {
+          answer(this.#findMembers(conv, frame));
+          break;
+        }
         const users = Object.keys(this.homes).filter((user) => user.startsWith(frame.text.toLowerCase()));
         answer({ t: 'profiles', users: users.map((user) => this.#profileOf(user)), incomplete: this.isFindIncomplete });
         break;

@@ -151,6 +151,7 @@ test('the members of a large room are paged and searched', async () => {
   const { id } = world.create('alice', { kind: 'room', name: 'Everyone', members });
   await alice.choose('Everyone');
   await alice.details('Members');
+  world.findsMembers = false; // as on an earlier server
   await panel.getByRole('searchbox').fill('USER34');
   await panel.getByText('No match among the first 200 members').waitFor();
   await button('Show more', panel).click();

@@ -1,9 +1,10 @@
 // The Members tab: who is in a room or group, and the ways to add, promote and remove people in a room.
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { fold } from '../shared/fold.mjs';
 import { count, regionClass } from '../shared/format.mjs';
+import { keyOf } from '../shared/names.mjs';
 import { Lookup } from '../state/lookup.mjs';
+import { KEEP_TYPING } from '../state/profiles.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
 import { confirmBan, confirmSignedRemoval } from '../dialogs/moderation.mjs';
 import { people } from '../dialogs/people_field.mjs';
@@ -64,6 +65,13 @@ function memberList(client, c) {
     }
     return { results };
   });
+  let canSearch = true;
+  /** @type {Lookup<Member>} the matches among the members who aren't loaded */
+  const others = new Lookup(client, async (text) => {
+    const page = await client.profiles.members.search(c, text);
+    canSearch = page !== null;
+    return page ?? { results: [] };
+  });
   const title = h('h3', {});
   const search = searchField('Find members', () => client.on.changed());
   const list = h('ul', { class: 'members', 'aria-label': 'Members' });
@@ -83,16 +91,32 @@ function memberList(client, c) {
     firstPage = c.people;
     /** @type {Member[]} */
     const all = pages > 1 && !c.isEncrypted && lookup.results.length > 0 ? lookup.results : c.people;
-    const query = fold(search.value.trim());
-    const shown = all.filter(({ user }) => fold(`${client.profiles.name(user)} ${user}`).includes(query));
-    const hasMore = all.length > 0 && all.length < c.count;
+    const query = search.value.trim();
+    const isPartial = all.length > 0 && all.length < c.count;
+    others.search(query && isPartial && !c.isEncrypted ? query : null);
+    others.retryMissing();
+
+    const words = keyOf(query).split(' ');
+    const matches = (/** @type {Member} */ { user }) => {
+      const key = keyOf(`${client.profiles.name(user)} ${user}`);
+      return words.every((word) => key.includes(word));
+    };
+    const shown = [...new Map([...others.results, ...all].filter(matches).map((m) => [m.user, m])).values()];
+    const isSearched = others.query !== null && canSearch && !others.error;
+    const hasMore = isPartial && !isSearched;
     const none = hasMore ? `No match among the first ${all.length} members` : 'No members found';
+    let note = shown.length === 0 ? none : '';
+    if (others.isLoading) note &&= 'Loading…';
+    else if (others.isIncomplete) note = KEEP_TYPING;
     setText(title, count(c.count, 'member'));
     search.hidden = c.count < SEARCH_FROM && !search.value;
     rows.update(shown);
-    end.update({ isEmpty: all.length === 0, note: shown.length === 0 ? none : '', hasMore });
+    end.update({ isEmpty: all.length === 0, note, hasMore });
   };
-  return { el: h('section', {}, title, search, list, end.el), update, load: () => lookup.refresh() };
+  const onEvent = (/** @type {{kind: string}} */ { kind }) => {
+    if (['join', 'leave', 'role'].includes(kind)) others.reload();
+  };
+  return { el: h('section', {}, title, search, list, end.el), update, load: () => lookup.refresh(), onEvent };
 }
 
 /**

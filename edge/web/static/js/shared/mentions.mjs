@@ -1,7 +1,8 @@
 // Mentions: @ and a name, as text of a message, and in its field `mentions`.
 
-import { fold } from './fold.mjs';
-import { parse } from './markdown.mjs';
+import { directed, directionOf, hasRightToLeft } from './direction.mjs';
+import { parse, plain } from './markdown.mjs';
+import { JOINED, keyOf, lengthsIn } from './names.mjs';
 
 // ROOM mentions all members.
 export const ROOM = '@room';
@@ -19,14 +20,28 @@ const UNMARKED = new Set(['code', 'pre', 'a']); // elements in which an @ mentio
 const EVERYONE = ['room', 'here', 'channel'];
 const isEveryone = (name) => EVERYONE.includes(name.toLowerCase());
 
-// An @ that is not within a word or an e-mail address, and the username that may follow.
-const MENTION = /(?<![A-Za-z0-9._:@-])@(?=([A-Za-z0-9._:@-]{0,64}))/g;
+/** An @ that is not within a word or an e-mail address. Japanese and Chinese keyboards type it in full width. */
+export const AT = '(?<![A-Za-z0-9._:@＠Ａ-Ｚａ-ｚ-])[@＠]';
+const MENTION = new RegExp(AT, 'g');
+/** The username that a text may begin with. "José" doesn't begin with the username "Jos". */
+const USERNAME = /^(?:(?![\w.:@-]*\w[\u00c0-\u024f\u0300-\u036f\u1e00-\u1eff])[\w.:@-]{1,64}|[Ａ-Ｚａ-ｚ０-９．＿－]{1,64})/;
 const TRAILING = /[.:@-]$/;
 // A display name doesn't end within a word, but particles follow it directly in Chinese, Japanese, Korean and Thai.
-const IN_WORD = /^(?![\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{scx=Hang}\p{scx=Thai}])[.:@-]*[\p{L}\p{M}\p{N}_]/u;
+const IN_WORD = new RegExp(`^(?!${JOINED.source})[.:@-]*[\\p{L}\\p{M}\\p{N}_]`, 'u');
+const NEXT_WORD = /^[^\S\n]+\p{L}/u;
+const FULL_NAME = /^[\w.-]{1,40}\w[^\S\n]\p{Lu}\p{Ll}[\p{L}\p{M}]{0,20}/u;
 
 /** @typedef {Map<string, string>} People the display names of those who can be mentioned, by username or ROOM */
 /** @typedef {{user: string, length: number}} Match whom the first characters after an @ mean */
+
+/** @param {string} rest the text after an @ */
+const wordOf = (rest) => USERNAME.exec(rest)?.[0].normalize('NFKC') ?? '';
+
+/**
+ * Returns the first two words after an @ if they look like a full name that begins with a username, or else "".
+ * @param {string} rest
+ */
+export const fullNameIn = (rest) => FULL_NAME.exec(rest)?.[0] ?? '';
 
 /**
  * Returns a word, and what remains of it as each punctuation mark at its end is removed.
@@ -52,29 +67,53 @@ function exactMatch(word, users) {
 }
 
 /**
- * Returns whom the text after an @ means, unless that is ambiguous. An exact match wins. Otherwise the longest name
- * does, and among equally long ones a username comes first, and then a display name in its own case.
- * @param {string} rest the text after the @
- * @param {string} word the username that it may begin with
- * @param {People} people
- * @returns {Match | undefined}
+ * Returns the user or group whose exact name the text after an @ begins with.
+ * @param {string} rest
+ * @param {Set<string>} users
  */
-function bestMatch(rest, word, people) {
+export const usernameIn = (rest, users) =>
+  exactMatch(wordOf(rest), { has: (user) => isGroup(user) || users.has(user) })?.user;
+
+/**
+ * Returns whom the text after an @ means, null if that is in doubt, and undefined if nobody matches. The longest name
+ * wins, and among equally long ones a username comes first, and then a display name in its own case. Anybody can choose
+ * any display name, so one never wins over an exact username: if it is longer, the mention is in doubt.
+ * @param {string} rest the text after the @
+ * @param {People} people
+ * @returns {Match | null | undefined}
+ */
+function bestMatch(rest, people) {
+  const word = wordOf(rest);
   const exact = exactMatch(word, people);
+  if (exact && isGroup(exact.user)) return exact;
+
   const readings = readingsOf(word.toLowerCase());
+  const lengthOf = lengthsIn(rest);
   const matches = exact ? [{ ...exact, rank: 0 }] : [];
   for (const [user, name] of people) {
-    if (isGroup(user) || (exact && user !== exact.user)) continue;
+    if (isGroup(user)) continue;
     if (!exact && readings.includes(user.toLowerCase())) matches.push({ user, length: user.length, rank: 0 });
-    const typed = rest.slice(0, name.length);
-    if (name && fold(typed) === fold(name) && !IN_WORD.test(rest.slice(name.length))) {
-      matches.push({ user, length: name.length, rank: name === user ? 0 : typed === name ? 1 : 2 });
+    const length = lengthOf(name);
+    if (length > 0 && !IN_WORD.test(rest.slice(length))) {
+      matches.push({ user, length, rank: name === user && !exact ? 0 : rest.startsWith(name) ? 1 : 2 });
     }
   }
+
   const [best] = matches.sort((a, b) => b.length - a.length || a.rank - b.rank);
-  const isAmbiguous = matches.some((m) => m.user !== best.user && m.length === best.length && m.rank === best.rank);
-  return isAmbiguous ? undefined : best;
+  if (!best) return undefined;
+  if (exact && best.user !== exact.user) return null;
+  const isTied = matches.some((m) => m.user !== best.user && m.length === best.length && m.rank === best.rank);
+  const isGivenName = !exact && best.rank === 0 && isGivenNameOfOther(best.user, people);
+  return isTied || isGivenName ? null : best;
 }
+
+/**
+ * Reports whether a username is also the first word of somebody else's name.
+ * @param {string} user
+ * @param {People} people
+ */
+const isGivenNameOfOther = (user, people) =>
+  [...people].some(([other, name]) => other !== user && keyOf(name).startsWith(`${user.toLowerCase()} `));
 
 /**
  * Splits a text into {text} and, for mentions, {text, user, name}. The name is what to show after the @.
@@ -85,14 +124,14 @@ function bestMatch(rest, word, people) {
 export function mentions(text, people) {
   const parts = [];
   let at = 0;
-  for (const { 1: word, index } of text.matchAll(MENTION)) {
-    const match = index >= at && bestMatch(text.slice(index + 1), word, people);
+  for (const { index } of text.matchAll(MENTION)) {
+    const match = index >= at && bestMatch(text.slice(index + 1), people);
     if (!match) continue;
     if (index > at) parts.push({ text: text.slice(at, index) });
     at = index + 1 + match.length;
     const { user } = match;
     const typed = text.slice(index + 1, at);
-    parts.push({ text: `@${typed}`, user, name: isGroup(user) ? typed : people.get(user) || user });
+    parts.push({ text: text[index] + typed, user, name: isGroup(user) ? typed : people.get(user) || user });
   }
   if (at < text.length) parts.push({ text: text.slice(at) });
   return parts;
@@ -104,8 +143,27 @@ export function mentions(text, people) {
  * @param {{has: (user: string) => boolean}} users
  * @returns {string[]}
  */
-const namedExactly = (text, users) =>
-  [...(text ?? '').matchAll(MENTION)].flatMap(([, word]) => exactMatch(word, users)?.user ?? []);
+export const namedExactly = (text, users) =>
+  afterEachAt(text ?? '').flatMap((rest) => exactMatch(wordOf(rest), users)?.user ?? []);
+
+/** @param {string} text */
+const afterEachAt = (text) => [...text.matchAll(MENTION)].map(({ index }) => text.slice(index + 1));
+
+/**
+ * Returns the pieces of a message that can have mentions.
+ * @param {string | undefined} text
+ * @returns {string[]}
+ */
+function proseOf(text = '') {
+  const within = ({ tag, nodes, text: words }) => (UNMARKED.has(tag) ? [] : words ?? nodes.flatMap(within));
+  return /[@＠]/.test(text) ? parse(text).flatMap(within) : [];
+}
+
+/**
+ * Returns the text after each @ of a message, except in code and links.
+ * @param {string | undefined} text
+ */
+export const typedNames = (text) => proseOf(text).flatMap(afterEachAt);
 
 /**
  * @param {string[]} users
@@ -122,17 +180,50 @@ const peopleOf = (users, nameOf) => new Map(users.map((user) => [user, isGroup(u
  * @returns {[string, string][]}
  */
 export const mentioned = ({ text, mentions: users = [] }, members, nameOf) =>
-  [...peopleOf([...users, ...namedExactly(text, members)], nameOf)];
+  [...peopleOf(users.length > 0 ? users : namedExactly(text, members), nameOf)];
 
 // withNames returns a text with the names of the users that it mentions in place of their user names.
 export function withNames(text, users, nameOf) {
   if (!users?.length) return text;
-  return mentions(text, peopleOf(users, nameOf)).map((part) => (part.user ? `@${part.name}` : part.text)).join('');
+  const parts = mentions(text, peopleOf(users, nameOf));
+  const mayReorder = parts.some((part) => hasRightToLeft(part.name ?? part.text));
+  const shown = (name) => (mayReorder ? `\u2068@${name}\u2069` : `@${name}`);
+  return parts.map((part) => (part.user ? shown(part.name) : part.text)).join('');
 }
 
 /**
- * Returns the users that a message mentions, for its field. Unless all members are known, only the server can tell whom
- * a name means, so any username counts as it was typed.
+ * Returns a message in one line, with the names of those whom it mentions, and in the direction of its sentence.
+ * @param {{text: string, mentions?: string[]}} message
+ * @param {string} author as for `parse`
+ * @param {(user: string) => string} nameOf
+ */
+export function inOneLine({ text, mentions: users = [] }, author, nameOf) {
+  const line = withNames(plain(text, author), users, nameOf);
+  return hasRightToLeft(line) ? directed(line, directionOf(text, [...peopleOf(users, nameOf).values()])) : line;
+}
+
+/**
+ * Returns the username after an @ if some members are unknown. The server corrects its case, so a capitalized word
+ * that may begin a longer name doesn't count.
+ * @param {string} rest
+ * @param {People} people
+ * @returns {string | string[]}
+ */
+function usernameAmongUnknown(rest, people) {
+  const anybody = { has: (name) => people.has(name) || !(TRAILING.test(name) || isEveryone(name)) };
+  const match = exactMatch(wordOf(rest), anybody);
+  const known = bestMatch(rest, people);
+  if (!match || known === null) return [];
+  if (people.has(match.user)) return match.user;
+
+  const mayContinue = /[A-Z]/.test(match.user) && NEXT_WORD.test(rest.slice(match.length));
+  const isOfAnother = known && known.length > match.length && known.user !== match.user.toLowerCase();
+  return isOfAnother || (mayContinue && !(known?.length > match.length)) ? [] : match.user;
+}
+
+/**
+ * Returns the users that a message mentions, for its field. Unless all members whom it may mean are known, a display
+ * name could be ambiguous, so only usernames count.
  * @param {string | undefined} text
  * @param {{user: string}[]} members
  * @param {boolean} areAll
@@ -140,14 +231,12 @@ export function withNames(text, users, nameOf) {
  * @returns {string[] | undefined}
  */
 export function addressed(text, members, areAll, nameOf = () => '') {
-  if (!text?.includes('@')) return undefined;
+  const prose = proseOf(text);
+  if (prose.length === 0) return undefined;
   const people = peopleOf([...members.map(({ user }) => user), ROOM, ACTIVE], nameOf);
-  const anybody = { has: (name) => people.has(name) || !(TRAILING.test(name) || isEveryone(name)) };
-  const usersIn = (words) =>
-    (areAll ? mentions(words, people).flatMap(({ user }) => user ?? []) : namedExactly(words, anybody));
-  const within = ({ tag, nodes, text: words }) =>
-    (UNMARKED.has(tag) ? [] : words === undefined ? nodes.flatMap(within) : usersIn(words));
-  const users = [...new Set(parse(text).flatMap(within))].slice(0, MOST);
+  const usersIn = (words) => (areAll ? mentions(words, people).flatMap(({ user }) => user ?? [])
+    : afterEachAt(words).flatMap((rest) => usernameAmongUnknown(rest, people)));
+  const users = [...new Set(prose.flatMap(usersIn))].slice(0, MOST);
   return users.length > 0 ? users : undefined;
 }
 

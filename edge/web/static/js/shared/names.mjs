@@ -5,6 +5,7 @@ import { fold } from './fold.mjs';
 /** Matches a character of the scripts in which nothing marks the end of a word. */
 export const JOINED = /(?=\p{L})[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
+const LONGEST = 512; // UTF-16 units in which a name is looked for
 const OPTIONAL_SPACE = new RegExp(`(?<=${JOINED.source}\\p{M}*) (?=${JOINED.source})`, 'gu');
 /** A character with its marks. Half-width katakana have letters for marks. */
 const CHARACTER = /.[\p{M}\uff9e\uff9f]*/gsu;
@@ -24,16 +25,16 @@ export const keyOf = (name) => fold(name).replace(/\s+/g, ' ').replace(OPTIONAL_
 export function lengthsIn(text) {
   /** @type {Map<string, number>} by the key of each beginning of the text */
   const lengths = new Map();
-  const characters = text.split('\n', 1)[0].matchAll(CHARACTER);
+  const characters = text.slice(0, LONGEST).split('\n', 1)[0].matchAll(CHARACTER);
   let key = '';
   return (name) => {
-    const wanted = keyOf(name);
-    while (key.length < wanted.length && wanted.startsWith(key.trimEnd())) {
+    const wanted = keyOf(name).trim();
+    while (key.length < wanted.length && wanted.startsWith(key)) {
       const { value: found } = characters.next();
       if (!found) break;
 
       const end = found.index + found[0].length;
-      key = keyOf(text.slice(0, end));
+      key = keyOf(text.slice(0, end)).trimEnd();
       if (!lengths.has(key)) lengths.set(key, end);
     }
     return (wanted && lengths.get(wanted)) || 0;

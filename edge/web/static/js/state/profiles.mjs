@@ -5,6 +5,7 @@ import * as Cursor from '../../../../client/js/cursor.mjs';
 import { fold } from '../shared/fold.mjs';
 import { ownZone, timeIn } from '../shared/format.mjs';
 import { isEncrypted } from './encrypted.mjs';
+import { MemberSearch } from './member_search.mjs';
 import { requestPatiently } from './retries.mjs';
 
 const USERNAMES = /^[\w.:@-]+( [\w.:@-]+)+$/;
@@ -32,10 +33,13 @@ export class Profiles {
   #shownOffline = new Set();
   #date;
   #isTicking = false;
+  /** @type {Set<Promise<void>>} the requests in flight */
+  #asking = new Set();
 
   constructor(client, env) {
     this.client = client;
     this.#date = env.date;
+    this.members = new MemberSearch(client);
     this.canSetStatus = false; // and a time zone
     this.isSupported = true; // until the server refuses
     this.known = new Map(); // user -> {name, picture, bot?, deactivated?}
@@ -183,9 +187,25 @@ export class Profiles {
    */
   async search(text) {
     const { users = [], incomplete } = await this.client.request({ t: 'find', text, limit: 8 });
-    for (const profile of users) this.#take(profile);
-    this.client.on.changed();
+    this.learn(users);
     return { results: users, isIncomplete: Boolean(incomplete) };
+  }
+
+  /** @param {{user: string}[]} profiles that a search has found */
+  learn(profiles) {
+    for (const profile of profiles) this.#take(profile);
+    this.client.on.changed();
+  }
+
+  /**
+   * Resolves once the profiles of some users are known, or have failed to load.
+   * @param {string[]} users
+   */
+  async load(users) {
+    const missing = users.filter((user) => !this.known.has(user));
+    for (const user of missing) this.of(user);
+    while (missing.some((user) => this.waiting.has(user))) this.#ask();
+    if (missing.length > 0) await Promise.all(this.#asking);
   }
 
   /**
@@ -231,7 +251,12 @@ export class Profiles {
     }
   }
 
-  async #ask() {
+  #ask() {
+    const request = this.#askForWaiting().finally(() => this.#asking.delete(request));
+    this.#asking.add(request);
+  }
+
+  async #askForWaiting() {
     const users = [...this.waiting].slice(0, ASKED).sort(); // so that the response can equal an earlier one
     if (users.length === 0) return;
     for (const user of users) this.waiting.delete(user);

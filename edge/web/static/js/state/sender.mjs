@@ -1,5 +1,6 @@
 // Sender sends what waits in the outbox, and shows it in its conversation once the server has it.
 
+import { typedNames } from '../shared/mentions.mjs';
 import { Conversation } from './conversation.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { idOf } from './log.mjs';
@@ -49,6 +50,16 @@ export class Sender {
     const item = client.outbox.items.find(({ key }) => key === said.key);
     const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
     try {
+      const lookup = this.#resolveMentions(item);
+      if (lookup) {
+        await lookup;
+        if (client.outbox.giveWay(item)) {
+          this.flush();
+          return;
+        }
+      }
+      said.mentions = item.mentions;
+
       const keyring = isEncrypted(said.conv) && await client.encrypted.load(); // which restores unsent messages
       if (keyring) {
         const sealed = !client.outbox.giveWay(item) && await keyring.seal(item); // which may wait for the user
@@ -83,6 +94,26 @@ export class Sender {
       else if (error.code !== 'unavailable') this.#strand(said.conv, error);
     }
     this.flush();
+  }
+
+  /**
+   * Decides whom an item mentions before it is first sent. A retry must repeat that, or the server reports a conflict.
+   * @returns {Promise<void> | undefined} a promise if names must be looked up
+   */
+  #resolveMentions(item) {
+    const { outbox, profiles: { members } } = this.client;
+    const c = this.client.get(item.conv);
+    const isWritten = (item.kind === 'message' || item.kind === 'edit') && !item.forwarded;
+    const isUnsent = item.left !== null || item.awaitsNames;
+    if (!c || !isWritten || !isUnsent || typedNames(item.text).length === 0) return undefined;
+
+    const decide = (mentions) => outbox.change(item, { mentions, awaitsNames: false });
+    if (!members.needsLookup(c, item.text)) return decide(members.mentionsIn(c, item.text));
+
+    outbox.change(item, { awaitsNames: true });
+    return members.resolve(c, item.text).then((mentions) => {
+      if (item.awaitsNames) decide(mentions); // or else another tab has
+    });
   }
 
   /**

@@ -3,10 +3,10 @@
 
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
-import { fold } from '../shared/fold.mjs';
 import { clip, count } from '../shared/format.mjs';
 import { endsInCode, plain } from '../shared/markdown.mjs';
-import { ROOM } from '../shared/mentions.mjs';
+import { AT, ROOM } from '../shared/mentions.mjs';
+import { hasWord, keyOf } from '../shared/names.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
 import { unsentKey } from '../state/outbox.mjs';
@@ -25,6 +25,9 @@ const WIDE = 600; // px from which the toolbar fits beside the text
 const PAGES = { PageUp: -0.875, PageDown: 0.875 }; // how far each key scrolls, in heights of the timeline
 const EMOJI_WAIT = 2000; // ms for which a message waits for the list of emoji
 const LARGE_ROOM = 20; // members, from which @room asks first
+const IN_NAME = String.raw`[\p{L}\p{M}\p{N}\u200c._:・·'’-]`;
+const BEGUN_NAME = new RegExp(`${AT}(${IN_NAME}*)$`, 'u');
+const BEGUN_FULL_NAME = new RegExp(`${AT}(${IN_NAME}+(?:[ \u3000]${IN_NAME}+){1,3})$`, 'u');
 const GROUPS = [ // the names of each, and what it does
   [['room', 'channel'], 'Notify everyone in this room'],
   [['here'], 'Notify members who are active now'],
@@ -58,9 +61,10 @@ export class ComposerView {
     this.formatting = new Formatting(this.field);
     this.rooms = new RoomNames(client);
     this.completion = new Completion(this.field, [
-      { pattern: /(?<![A-Za-z0-9._:@-])@([\p{L}\p{M}\p{N}._:-]*)$/u, find: (word) => this.#people(word) },
+      { pattern: BEGUN_NAME, find: (word) => this.#people(word) },
       { pattern: BEGUN_ROOM, find: (word) => this.rooms.find(word, client.get(this.conv)) },
       emojiCodes,
+      { pattern: BEGUN_FULL_NAME, find: (words) => this.#people(words) },
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });
     this.aboutText = h('span', {});
@@ -118,20 +122,24 @@ export class ComposerView {
     if (this.field.readOnly) this.field.placeholder = 'Loading your draft…';
   }
 
-  // people are the members whose name begins so, and then those that have it within.
-  async #people(word) {
+  // people are the members whose name begins so, and then those that have it within. Several words must begin a name.
+  async #people(typed) {
     const c = this.client.get(this.conv);
     const { profiles, me } = this.client;
-    const begun = fold(word);
-    const names = ({ user }) => [user.toLowerCase(), ...fold(profiles.of(user).name).split(/\s+/)];
-    const begins = (person) => names(person).some((name) => name.startsWith(begun));
-    const all = (await this.client.membersLike(c, word))
+    const begun = keyOf(typed);
+    const isWord = !/\s/.test(typed);
+    const begins = ({ user }) => (isWord ? user.toLowerCase().startsWith(begun) || hasWord(profiles.of(user).name, typed)
+      : keyOf(profiles.of(user).name).startsWith(begun));
+    const contains = (person) => !begins(person) && person.user.toLowerCase().includes(begun);
+    const all = (await profiles.members.candidates(c, typed))
       .filter(({ user }) => user !== me && !profiles.of(user).deactivated);
     const room = (c.direct ? [] : GROUPS).flatMap(([spellings, detail]) => {
       const label = spellings.find((name) => name.startsWith(begun));
       return label ? [{ text: `@${label} `, label, detail }] : [];
     });
-    return [...[...all.filter(begins), ...all.filter((person) => !begins(person) && person.user.toLowerCase().includes(begun))].map(({ user }) => ({
+    const isExact = ({ user }) => Number(user.toLowerCase() === begun);
+    const people = [...all.filter(begins).sort((a, b) => isExact(b) - isExact(a)), ...all.filter(contains)];
+    return [...people.map(({ user }) => ({
       text: `@${user} `, label: profiles.name(user), detail: profiles.of(user).name && user,
     })), ...room];
   }

@@ -1,13 +1,27 @@
 // Tells the writer that someone whom they have mentioned isn't in the room, and offers to add them.
 
 import { h } from '../shared/dom.mjs';
-import { addressed, isGroup, mentions } from '../shared/mentions.mjs';
+import { addressed, fullNameIn, isGroup, mentions, typedNames } from '../shared/mentions.mjs';
 import { listed } from '../state/items.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
 
 const MOST = 5; // names that are looked up
+
+/**
+ * Returns what to search the directory for, to find an outsider whom the text after an @ may mean.
+ * @param {string} rest
+ * @param {Map<string, string>} members their display names, by username
+ */
+function queriesFor(rest, members) {
+  const [{ user, text }] = mentions(`@${rest}`, members);
+  const [word] = addressed(`@${rest.split(/\s/, 1)[0]}`, [], false) ?? [];
+  if (!word || isGroup(word)) return [];
+  const fullName = fullNameIn(rest);
+  if (user) return fullName.length >= text.length ? [fullName] : [];
+  return fullName ? [word, fullName] : [word];
+}
 
 export class OutsidersView {
   el = h('p', { class: 'hint outsiders', role: 'status', hidden: true });
@@ -33,16 +47,18 @@ export class OutsidersView {
     this.clear();
     if (c.direct || c.isEncrypted) return;
     const [client, turn] = [this.#client, this.#turn];
-    if (!text.includes('@')) return;
     const members = new Map(c.people.map(({ user }) => [user, client.profiles.of(user).name]));
-    const rest = mentions(text, members).map((part) => (part.user ? ' ' : part.text)).join('');
-    const words = (addressed(rest, [], false) ?? []).filter((word) => !isGroup(word)).slice(0, MOST);
-    const found = await Promise.all(words.map((word) => client.profiles.find(word).catch(() => [])));
-    const names = new Map(found.flat().map(({ user, name }) => [user, name]));
-    const meant = addressed(rest, found.flat(), true, (user) => names.get(user)) ?? [];
+    const queries = typedNames(text).flatMap((rest) => queriesFor(rest, members));
+    if (queries.length === 0) return;
+    const found = (await Promise.all([...new Set(queries)].slice(0, MOST)
+      .map((query) => client.profiles.find(query).catch(() => [])))).flat();
+    const names = new Map([...found.map(({ user, name = '' }) => [user, name]), ...members]);
+    const meant = addressed(text, [...found, ...c.people], true, (user) => names.get(user)) ?? [];
     /** @type {string[]} */
     const users = [];
-    for (const user of meant) if (!isGroup(user) && !await this.#isMember(c, user)) users.push(user);
+    for (const user of meant) {
+      if (!isGroup(user) && !members.has(user) && !await this.#isMember(c, user)) users.push(user);
+    }
     if (users.length === 0 || turn !== this.#turn) return;
     const add = () => client.add(c.id, users).then(() => this.clear(), (error) => client.on.notice(error.message));
     this.el.replaceChildren(
