@@ -1,5 +1,6 @@
 // One entry of the activity view: who did what and where, and an excerpt of the message.
 
+import { directionOf } from '../shared/direction.mjs';
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
 import { clip, count, exactTime, time } from '../shared/format.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -25,8 +26,19 @@ function excerptOf({ me, profiles }, event) {
   const text = clip(source ? plain(source, forwarded || from) : contentOf(/** @type {any} */ (event)), LONGEST);
   const people = new Map(mentioned(event, new Set(), (user) => profiles.name(user, event.conv)));
   return mentions(caveat(/** @type {any} */ (event)) + text, people).map(({ text: typed, user, name }) => (
-    { text: user ? `@${name}` : typed, isMe: user === me || isGroup(user ?? '') }));
+    { text: user ? `@${name}` : typed, isMention: Boolean(user), isMe: user === me || isGroup(user ?? '') }));
 }
+
+/**
+ * @param {Client} client
+ * @param {Event} event
+ */
+const directionOfEvent = ({ profiles }, { text = '', mentions: users = [] }) =>
+  directionOf(text, users.filter((user) => !isGroup(user)).map((user) => profiles.of(user).name));
+
+/** @param {ReturnType<typeof excerptOf>} parts */
+const drawExcerpt = (parts) => parts.map(({ text, isMention, isMe }) =>
+  (isMention ? h('bdi', { class: isMe && 'mention of-me' }, text) : text));
 
 /**
  * Returns the names of the users who have reacted, the latest first.
@@ -49,6 +61,7 @@ export function faceOf(client, { key, items, unread }) {
   const group = event.mentions?.includes(ROOM) ? '@room' : '@here';
   const what = { mention: byName ? 'Mention' : `${group} mention`, reply: 'Thread', reaction: 'Reaction' }[kind];
   const users = [...new Set(items.map((item) => item.event.from))];
+  const shown = (kind === 'reaction' && parent) || event;
   const emoji = new Map();
   if (kind === 'reaction') {
     for (const item of items) {
@@ -67,8 +80,9 @@ export function faceOf(client, { key, items, unread }) {
     profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
     who: reactorsOf(users.map((user) => client.profiles.name(user, c.id))),
     emoji: [...emoji].slice(0, MOST_EMOJI),
-    text: excerptOf(client, (kind === 'reaction' && parent) || event),
-    root: kind !== 'reaction' && parent ? excerptOf(client, parent).map(({ text }) => text).join('') : '',
+    text: excerptOf(client, shown),
+    dir: directionOfEvent(client, shown),
+    root: kind !== 'reaction' && parent && { text: excerptOf(client, parent), dir: directionOfEvent(client, parent) },
   };
 }
 
@@ -78,7 +92,7 @@ export function faceOf(client, { key, items, unread }) {
  * @param {{open: (key: string) => void, markRead: (key: string) => void}} on
  */
 export function draw(face, on) {
-  const { key, kind, ts, unread, where, isEncrypted, user, profile, who, emoji, text, root, isCurrent } = face;
+  const { key, kind, ts, unread, where, isEncrypted, user, profile, who, emoji, text, dir, root, isCurrent } = face;
   const replies = kind === 'reply' && unread > 0 && count(unread, 'new reply', 'new replies');
   return h('li', { class: `activity-row ${kind}-row${unread ? ' unread' : ''}`, 'data-key': key },
     h('button', {
@@ -90,9 +104,8 @@ export function draw(face, on) {
     avatar(user, 'person', '', profile),
     h('span', { class: 'activity-main' },
       h('bdi', { class: 'activity-who' }, who),
-      root && h('span', { class: 'activity-root' }, 'Replied to: ', h('bdi', {}, root)),
-      h('span', { class: 'excerpt', dir: 'auto' },
-        text.map((part) => (part.isMe ? h('span', { class: 'mention of-me' }, part.text) : part.text))),
+      root && h('span', { class: 'activity-root' }, 'Replied to: ', h('bdi', { dir: root.dir }, drawExcerpt(root.text))),
+      h('span', { class: 'excerpt', dir }, drawExcerpt(text)),
       emoji.length > 0 && h('span', { class: 'activity-emoji' },
         emoji.map(([reaction, n]) => h('span', {}, `${reaction} ${n}`))),
       replies && h('span', { class: 'activity-replies' }, replies))),

@@ -1,6 +1,7 @@
 // The composer: a message, a reply or an edit, and a draft of each conversation, which
 // outlives a reload. So does an edit, during which the draft waits.
 
+import { directionOf, firstDirection, hasRightToLeft } from '../shared/direction.mjs';
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { clip, count } from '../shared/format.mjs';
@@ -302,8 +303,9 @@ export class ComposerView {
     this.about = about;
     this.aboutLine.hidden = about === null;
     this.el.classList.toggle('editing', about?.kind === 'edit');
-    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from, this.conv)}: `, caveat(about), h('bdi', {}, clip(plain(about.text, about.author), 120)));
+    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from, this.conv)}: `, caveat(about), h('bdi', { dir: directionOf(about.text) }, clip(plain(about.text, about.author), 120)));
     this.#size();
+    this.#direct();
   }
 
   focus() {
@@ -439,6 +441,7 @@ export class ComposerView {
 
   #typed() {
     this.#size();
+    this.#direct();
     this.completion.update();
     if (!this.#emoji && hasCodes(this.field.value)) this.#loadEmoji();
     setText(this.problem, tooLong(this.field.value.trim(), this.#most));
@@ -461,6 +464,14 @@ export class ComposerView {
     else if (event.key === 'Escape') this.on.leave();
     else if (event.key !== 'ArrowUp' || this.field.value || this.about || !this.on.editLast()) return;
     event.preventDefault();
+  }
+
+  /** Sets the field's direction where its first letter would mislead. Otherwise each line keeps its own. */
+  #direct() {
+    const { client, field } = this;
+    const names = () => [...client.profiles.known.values(), ...client.list()].map(({ name = '' }) => name);
+    const meant = hasRightToLeft(field.value) ? directionOf(field.value, names()) : 'auto';
+    field.dir = meant === firstDirection(field.value) ? 'auto' : meant;
   }
 
   #size() {

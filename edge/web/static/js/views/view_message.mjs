@@ -8,8 +8,8 @@ import {
 } from '../shared/format.mjs';
 import { contentOf } from '../state/items.mjs';
 import { hasUncounted, reactionsOf } from '../state/reactions.mjs';
-import { authorOf, plain } from '../shared/markdown.mjs';
-import { calls, mentioned, withNames } from '../shared/mentions.mjs';
+import { authorOf } from '../shared/markdown.mjs';
+import { calls, inOneLine, mentioned } from '../shared/mentions.mjs';
 import { hasRegions } from '../state/settings.mjs';
 import { files } from './view_files.mjs';
 import { laidOut } from './view_layout.mjs';
@@ -84,7 +84,7 @@ function reactionChip({ text, shown, people, isMinimum, isMine, who, isWarned },
 
 // brief is a message in one line.
 function brief(item, nameOf) {
-  return item.text && !item.deleted ? withNames(plain(item.text, authorOf(item)), item.mentions, nameOf) : words(item);
+  return item.text && !item.deleted ? inOneLine(item, authorOf(item), nameOf) : words(item);
 }
 
 function words(item) {

@@ -1,12 +1,13 @@
 // How the text of a message is drawn: formatted, with links and mentions. All of it becomes elements and text nodes.
 
 import { parse as addressOf } from '../shared/address.mjs';
+import { directionOfNodes } from '../shared/direction.mjs';
 import { h } from '../shared/dom.mjs';
 import { parse } from '../shared/markdown.mjs';
 import { isGroup, mentions } from '../shared/mentions.mjs';
 import { codeBlock } from './view_code.mjs';
 
-const BLOCKS = new Set(['p', 'li', 'blockquote']);
+const BLOCKS = new Set(['p', 'ul', 'ol', 'li', 'blockquote']);
 
 // written returns the elements of a text. users are [user, name] of those whose mentions are marked. author is who wrote the
 // text. on: { me, go(conv, message, thread), visit(room, name), roomName(conv), isOwn(origin) }
@@ -22,13 +23,14 @@ function drawn(node, names, on) {
   const marked = tag === 'code' || tag === 'a' ? new Map() : names;
   const inside = nodes.flatMap((child) => drawn(child, marked, on));
   if (tag === 'a') return link(href, inside, on);
-  return h(tag, { dir: BLOCKS.has(tag) ? 'auto' : null, value: marker?.length > 1 ? parseInt(marker, 10) : null }, ...inside);
+  const dir = BLOCKS.has(tag) ? directionOfNodes(nodes, [...names.values()]) : tag === 'code' && 'auto';
+  return h(tag, { dir, value: marker?.length > 1 ? parseInt(marker, 10) : null }, ...inside);
 }
 
 function mention(user, name, on) {
   const person = !isGroup(user) && user;
   const classes = `mention${user === on.me || !person ? ' of-me' : ''}`;
-  return h('span', { class: classes, title: name !== user && person, 'data-person': person }, '@', name);
+  return h('span', { class: classes, dir: 'auto', title: name !== user && person, 'data-person': person }, '@', name);
 }
 
 /**
@@ -54,8 +56,9 @@ export function linkedMessage(text, isOwn) {
 // link leads out of the page, which the other page does not learn, or to a room or a message of this one.
 function link(href, inside, on) {
   const { conv, message, thread } = placeOf(href, on.isOwn);
-  if (!conv) return h('a', { href, target: '_blank', rel: 'noopener noreferrer nofollow', tabindex: -1 }, ...inside);
-  const el = h('a', { href, tabindex: -1 }, ...inside);
+  const props = { href, dir: 'auto', tabindex: -1 };
+  if (!conv) return h('a', { ...props, target: '_blank', rel: 'noopener noreferrer nofollow' }, ...inside);
+  const el = h('a', props, ...inside);
   const room = !message && el.textContent.startsWith('#') && el.textContent.slice(1);
   if (room) { // the reader's own rooms have their present name
     el.className = 'room-link';

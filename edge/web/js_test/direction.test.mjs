@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { directionOf } from '../static/js/shared/direction.mjs';
+import { inOneLine } from '../static/js/shared/mentions.mjs';
+
+test('a mention, a room, a URL or code doesn’t decide the direction of a sentence', () => {
+  for (const [text, want] of [
+    ['hello مرحبا', 'ltr'], ['مرحبا bob', 'rtl'], ['@bob هل هذا جيد؟', 'rtl'], ['＠bob.lee, @room: שלום', 'rtl'],
+    ['@أحمد علي sure', 'ltr'], ['#عام is open', 'ltr'], ['[#عام](https://example.org/) is open', 'ltr'],
+    ['https://example.org/a هنا', 'rtl'], ['`make` لا يعمل', 'rtl'], ['```\nls\n```\n> - **نعم**', 'rtl'],
+    ['[دليل](https://example.org/) ok', 'rtl'], ['bob@example.org نعم', 'ltr'], ['\u200fok', 'rtl'],
+    ['@bob 12', 'auto'], ['', 'auto'],
+  ]) assert.equal(directionOf(text, ['أحمد علي']), want, text);
+});
+
+test('a message in one line has the direction of its sentence, and its names keep their place', () => {
+  const line = (text, user) => inOneLine({ text, mentions: [user] }, 'ann', () => (user === 'bob' ? 'Bob' : 'أحمد'));
+  assert.equal(line('@bob **ok**', 'bob'), '@Bob ok');
+  assert.equal(line('@ahmed 5 is OK?', 'ahmed'), '\u200e\u2068@أحمد\u2069 5 is OK?');
+  assert.equal(line('@bob نعم', 'bob'), '\u200f\u2068@Bob\u2069 نعم');
+});
