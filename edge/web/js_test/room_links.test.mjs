@@ -48,3 +48,13 @@ test('a link is the service’s own under each of its GeoDNS names', () => {
     assert.deepEqual(['https://example.net', 'https://x.chat.example.net'].filter((o) => places.isOwn(o)), []);
   }
 });
+
+test('a room is suggested and linked in any script', async () => {
+  const own = ['製品開発', 'デザイン', 'عام'].map((name, id) => ({ id: `r${id}`, name, member: true, isPublic: true }));
+  const names = new RoomNames({ list: () => own });
+  const sent = names.linked('＃製品開発と#ﾃﾞｻﾞｲﾝへ #عَام،');
+  assert.equal(sent.replace(/\[#(.+?)\]\(.+?\)/g, '<$1>'), '<製品開発>と<デザイン>へ <عام>،');
+
+  const [, word] = BEGUN_ROOM.exec('詳細は＃開発');
+  assert.deepEqual((await names.find(word, { isEncrypted: true })).map(({ label }) => label), ['#製品開発']);
+});

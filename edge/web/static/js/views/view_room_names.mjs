@@ -1,9 +1,9 @@
 // Room names in the composer. They are typed as #name, and sent as Markdown links, which every client can follow.
 
 import { format as addressOf } from '../shared/address.mjs';
-import { fold } from '../shared/fold.mjs';
 import { UNSPACED } from '../shared/links.mjs';
 import { replaceInProse } from '../shared/markdown.mjs';
+import { hasWord, lengthsIn } from '../shared/names.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -15,11 +15,11 @@ const FRESH_FOR = 60_000; // ms
 const PATIENCE = 500; // ms for which the user's own rooms wait for the public ones
 
 // As with a mention, a name neither begins nor ends within a word, except in scripts without spaces.
-const START = String.raw`(?<![A-Za-z0-9#&/\\]|[A-Za-z0-9][._:@-])#`;
+const START = String.raw`(?<![A-Za-z0-9#&/\\]|[A-Za-z0-9][._:@-])[#＃]`;
 const END = String.raw`(?!(?!${UNSPACED.source})[._:@-]*[\p{L}\p{M}\p{N}])`;
 
 /** Matches a name that is being typed, at the end of a text. */
-export const BEGUN_ROOM = new RegExp(`${START}([^\\s#]*)$`, 'u');
+export const BEGUN_ROOM = new RegExp(`${START}([^\\s#＃]*)$`, 'u');
 
 export class RoomNames {
   #client;
@@ -51,9 +51,8 @@ export class RoomNames {
     const others = c.isEncrypted ? [] : await Promise.race([this.#public(word).catch(() => []), late]);
     /** @type {Room[]} */
     const rooms = [...new Map([...this.#own, ...others].map((room) => [room.id, room])).values()];
-    const begun = fold(word);
-    const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_([-]+/)].some((part) => part.startsWith(begun));
-    return rooms.filter(({ name }) => isLinkable(name) && fits(fold(name)))
+    const fits = (/** @type {string} */ name) => [name, ...name.split(/[\s_([-]+/)].some((part) => hasWord(part, word));
+    return rooms.filter(({ name }) => isLinkable(name) && fits(name))
       .map(({ id, name }) => ({ text: `#${name} `, label: `#${name}`, onPick: () => this.picked.set(name, id) }));
   }
 
@@ -77,7 +76,7 @@ export class RoomNames {
    * @param {string} text
    */
   linked(text) {
-    if (!text.includes('#')) return text;
+    if (!/[#＃]/.test(text)) return text;
     /** @type {Map<string, string>} */
     const ids = new Map();
     for (const { id, name, isPublic } of this.#own) ids.set(name, isPublic && !ids.has(name) ? id : '');
@@ -127,11 +126,13 @@ const isLinkable = (name) => !/[[\]\\`]/.test(name.replace(/\[([^[\]]*)\]/g, '$1
 function spellingsIn(text, names) {
   const meant = new Map();
   const starts = [...text.matchAll(new RegExp(`${START}(?=\\S)`, 'gu'))].map(({ index }) => index + 1);
+  const lengths = starts.map((start) => lengthsIn(text.slice(start)));
   for (const name of names) {
-    const folded = fold(name);
-    for (const typed of new Set(starts.map((start) => text.slice(start, start + name.length)))) {
+    const spell = (/** @type {number} */ start, /** @type {number} */ i) =>
+      (text.startsWith(name, start) ? name : text.slice(start, start + lengths[i](name)));
+    for (const typed of new Set(starts.map(spell))) {
       if (typed === name) meant.set(typed, name);
-      else if (fold(typed) === folded && meant.get(typed) !== typed) meant.set(typed, meant.has(typed) ? '' : name);
+      else if (typed && meant.get(typed) !== typed) meant.set(typed, meant.has(typed) ? '' : name);
     }
   }
   return meant;
