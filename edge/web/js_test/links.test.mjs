@@ -80,3 +80,7 @@ test('of a text as long as one can be all is told', () => {
   }
   assert.deepEqual(found('http'.repeat(4000)), []);
 });
+
+test('Arabic punctuation ends an address', () => {
+  for (const mark of '،؛؟۔') assert.equal(links(`هنا https://example.org/a${mark} نعم`)[1].text, 'https://example.org/a');
+});

@@ -10,7 +10,7 @@ const START = String.raw`(?<!(?!${UNSPACED.source})[\p{L}\p{N}]|[a-z\d]_|blob:)(
 // It ends at what no address has: space, quotes, full-width punctuation, and characters that are not seen or turn the
 // direction of writing, which would hide where it leads. Japanese after a slash is a path, but after a Latin letter or
 // a digit it is the rest of the sentence.
-const END = String.raw`[\s<>"“”„«»\x60\\\p{C}…、。〈-】〔-〟！-／：-＠［-｀｛-･]|(?<=[a-z\d])${UNSPACED.source}`;
+const END = String.raw`[\s<>"“”„«»\x60\\\p{C}…،؛؟۔、。〈-】〔-〟！-／：-＠［-｀｛-･]|(?<=[a-z\d])${UNSPACED.source}`;
 const CANDIDATE = new RegExp(`${START}(?:(?!${END}).)+`, 'giu');
 const AFTER = new Set('.,;:!?\'’*_~');
 
