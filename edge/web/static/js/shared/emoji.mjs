@@ -35,7 +35,7 @@ export function parse(text) {
 // search returns the emoji whose code is a query, then those whose name, code or other words have a part that begins
 // with each word of it.
 export function search(groups, query) {
-  const wanted = query.toLowerCase().split(/[\s_]+/).filter(Boolean);
+  const wanted = query.normalize('NFKC').toLowerCase().split(/[\s_]+/).filter(Boolean);
   const has = (text) => wanted.every((word) => ` ${text.toLowerCase()}`.includes(` ${word}`));
   const all = groups.flat();
   return [...new Set([

@@ -2,6 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { load, recent, search, used } from '../shared/emoji.mjs';
+import { JOINED } from '../shared/names.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
 import { modal, place } from './view_dialog.mjs';
 
@@ -9,7 +10,7 @@ const GROUPS = ['Smileys', 'People', 'Animals & nature', 'Food & drink', 'Travel
 
 /** The source of a Completion for a code that is being typed. It offers nothing in code, even if that is still open. */
 export const emojiCodes = {
-  pattern: /(?<![\p{L}\p{N}:]):([a-z][a-z0-9_-]+|[+-]1|100)$/u,
+  pattern: new RegExp(String.raw`(?<!(?!${JOINED.source})[\p{L}\p{N}:]):([a-z][a-z0-9_-]+|[+-]1|100)$`, 'u'),
   /**
    * @param {string} word
    * @param {string} before all text before the caret

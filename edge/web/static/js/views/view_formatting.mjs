@@ -1,6 +1,7 @@
 // The composer's formatting toolbar and its shortcuts. Both only insert Markdown, in a way that the browser can undo.
 
 import { h, icon } from '../shared/dom.mjs';
+import { JOINED } from '../shared/names.mjs';
 import { arrows } from './view_dialog.mjs';
 import { CTRL, isControl, shortcutKey } from './view_keys.mjs';
 
@@ -13,6 +14,19 @@ const STYLES = [
   { label: 'Quote', prefix: '> ', path: 'M4 4.5v11M8 6h8M8 10h8M8 14h5' },
   { label: 'Bulleted list', prefix: '- ', path: 'M7.5 6h9M7.5 10h9M7.5 14h9M4 6h.01M4 10h.01M4 14h.01' },
 ];
+
+/**
+ * Returns the marks for a selection. A single * or ~ doesn't count beside a letter, so in a script without spaces it
+ * gets one.
+ * @param {string} before the text before the selection
+ * @param {string} mark
+ * @param {string} after
+ * @returns {[string, string]}
+ */
+function marksBetween(before, mark, after) {
+  const gap = (/** @type {string} */ beside) => ((mark === '*' || mark === '~') && JOINED.test(beside) ? ' ' : '');
+  return [gap([...before.replace(/\p{M}+$/u, '')].at(-1) ?? '') + mark, mark + gap([...after][0] ?? '')];
+}
 
 export class Formatting {
   #field;
@@ -78,7 +92,7 @@ export class Formatting {
       this.surround(/(^|\n)$/.test(before) ? '```\n' : '\n```\n', /^(\n|$)/.test(after) ? '\n```' : '\n```\n', from, to);
     } else if (before.endsWith(mark) && after.startsWith(mark) && !isBold) {
       this.#replace(from - mark.length, to + mark.length, text);
-    } else this.surround(mark, mark, from, to);
+    } else this.surround(...marksBetween(before, mark, after), from, to);
   }
 
   /** @type {(from: number, to: number, prefix: string) => void} */
