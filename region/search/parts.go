@@ -5,6 +5,8 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/parley-chat/parley/internal/text/fold"
 )
 
@@ -40,8 +42,8 @@ func partsOf(text string) (parts []part) {
 		}
 
 		var p part
-		if name, value, ok := strings.Cut(text, ":"); ok && operators[strings.ToLower(name)] != nil {
-			p.operator = strings.ToLower(name)
+		if name, value := cutOperator(text); name != "" {
+			p.operator = name
 			text = strings.TrimLeftFunc(value, fold.IsInvisible)
 		}
 		p.text, text, p.isQuoted = nextPart(text)
@@ -49,11 +51,30 @@ func partsOf(text string) (parts []part) {
 		switch p.operator {
 		case "from", "in", "has":
 			p.text = strings.TrimFunc(p.text, isBlank)
+			if name, isFullWidth := strings.CutPrefix(p.text, "＠"); isFullWidth {
+				p.text = "@" + name
+			}
 		case "before", "after", "on":
 			p.text = strings.Map(foldDate, p.text)
 		}
 		parts = append(parts, p)
 	}
+}
+
+// cutOperator returns the operator that a text begins with, or "", and the text after its colon. Japanese and Chinese
+// keyboards type both in full width.
+func cutOperator(text string) (name, rest string) {
+	end := strings.IndexAny(text, ":：")
+	if end < 0 {
+		return "", text
+	}
+
+	name = strings.ToLower(norm.NFKC.String(text[:end]))
+	if operators[name] == nil {
+		return "", text
+	}
+	_, size := utf8.DecodeRuneInString(text[end:])
+	return name, text[end+size:]
 }
 
 func isBlank(r rune) bool { return unicode.IsSpace(r) || fold.IsInvisible(r) }
@@ -64,6 +85,9 @@ func isQuote(r rune) bool { return strings.ContainsRune(quotes, r) }
 func foldDate(r rune) rune {
 	if fold.IsInvisible(r) {
 		return -1
+	}
+	if strings.ContainsRune("－−ー", r) { // what the hyphen's key types in Japanese
+		return '-'
 	}
 	return fold.Digit(r)
 }

@@ -25,6 +25,7 @@ func TestRewriteResolvesNamesDaysAndQuotes(t *testing.T) {
 		{"UTC", "“tea time” „at five“ «or six» \"a “b” c\" \"d e”", `"tea time" "at five" "or six" "a “b” c" "d e"`},
 		{"UTC", "From:@Bob from:“Bob Lee” from:eve", `from:@bob from:"@bob" from:eve`},
 		{"UTC", "\u200efrom:\u200eBob\u200f on:٢٠٢٦-١٢-٢٤", "from:@bob on:2026-12-24"},
+		{"UTC", "会議\u3000from：＠Bob\u3000ｏｎ：２０２６ー１２－２４ 件：a", "会議 from:@bob on:2026-12-24 件：a"},
 		{"UTC", "in:bob in:Twin in:Bob", "in:bob in:Twin in:Bob in:" + event.Direct("ann", "bob").String()},
 		{"Asia/Tokyo", "on:2026-12-24", "after:2026-12-23T15:00:00Z before:2026-12-24T15:00:00Z"},
 		{"Asia/Tokyo", "before:2026-12-24 after:2026-12-01", "before:2026-12-23T15:00:00Z after:2026-12-01T15:00:00Z"},

@@ -63,3 +63,8 @@ test('a search in a public room that the user isn’t in offers to join it', asy
   await t.socket.answer('search', { t: 'found', results: [], more: false });
   assert.deepEqual([search.joinable, search.error], [null, '']);
 });
+
+test('an excerpt of a text without spaces begins shortly before its match', () => {
+  const parts = excerpt({ event: { from: 'bob', text: `${'あ'.repeat(400)}会議です` }, spans: [[400, 402]] });
+  assert.deepEqual(parts.map(({ text }) => text), ['…', 'あ'.repeat(20), '会議', 'です']);
+});

@@ -100,7 +100,7 @@ export class Search {
   #request(after) {
     const { client, query, order } = this;
     const conv = this.conv ?? undefined;
-    const zone = HAS_DATE.test(query) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+    const zone = HAS_DATE.test(query.normalize('NFKC')) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
     return client.request({ t: 'search', query, conv, order, after, limit: PAGE, time_zone: zone });
   }
 
@@ -145,7 +145,7 @@ export class Search {
   async #findJoinable(query) {
     const { rooms } = this.client;
     const key = (name) => fold(name).replace(/^#/, '').trim();
-    const [name] = placesIn(query);
+    const [name] = placesIn(query.normalize('NFKC'));
     const page = name && await rooms.list(name, ROOMS).catch(() => null);
     const named = page ? page.results.filter((room) => key(room.name) === key(name)) : [];
     if (named.some((room) => rooms.isJoined(room))) return null;
@@ -155,6 +155,13 @@ export class Search {
 
 const inWord = /[\p{L}\p{N}]/u;
 const isOneWord = (text, at) => inWord.test(text[at - 1] ?? '') && inWord.test(text[at] ?? '');
+
+/** Returns where an excerpt begins: at a word shortly before a match, or without spaces at any character. */
+function startBefore(line, match) {
+  const space = line.indexOf(' ', match - BEFORE);
+  if (space >= 0 && space < match) return space + 1;
+  return new Intl.Segmenter().segment(line).containing(match - BEFORE / 2).index; // such characters are twice as wide
+}
 
 // excerpt returns the text of a message in one line, from shortly before its first match: [{text, isMatch}]. The spans are those of its
 // text as it was written, with marks that the line does not have.
@@ -173,7 +180,7 @@ export function excerpt({ event, spans = [] }) {
     places.push([at, from]);
   }
   const first = places[0]?.[0] ?? 0;
-  const begin = first > BEFORE ? Math.min(first, line.indexOf(' ', first - BEFORE) + 1) : 0;
+  const begin = first > BEFORE ? startBefore(line, first) : 0;
   const shown = clip(line.slice(begin), LONGEST);
   const parts = begin > 0 ? [{ text: '…', isMatch: false }] : [];
   const add = (start, end, isMatch) => { if (start < end) parts.push({ text: shown.slice(start, end), isMatch }); };

@@ -23,7 +23,7 @@ import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
 const SHOWN = 5; // rows in a section
 const REQUESTED = 20; // rooms, because the user's own are left out
 const MAX_NAME_BYTES = 128;
-const MESSAGE_SYNTAX = /["“”„«»]|(^|\s)(from|in|before|after|on|has):/i;
+const MESSAGE_SYNTAX = /["“”„«»]|(^|\s)(from|in|before|after|on|has)[:：]/i;
 
 export class MatchesView {
   #client;
@@ -70,8 +70,8 @@ export class MatchesView {
    * @param {string} query
    */
   search(query) {
-    const sign = query.trim()[0];
-    const name = query.trim().replace(/^[@#]\s*/, '');
+    const sign = query.trim()[0]?.normalize('NFKC');
+    const name = query.trim().replace(/^[@#＠＃]\s*/, '');
     const isName = name !== '' && !MESSAGE_SYNTAX.test(name) && new Blob([name]).size <= MAX_NAME_BYTES;
     this.#people.search(isName && sign !== '#' ? name : null);
     this.#rooms.search(isName && sign !== '@' ? name : null);
