@@ -114,3 +114,8 @@ test('nothing that is typed in an encrypted conversation is searched for', async
   assert.deepEqual(await tab.client.profiles.members.resolve(c, '@Alex Kim'), ['kim']);
   assert.deepEqual(tab.socket.take('find'), []);
 });
+
+test('the commas of any script separate names', async () => {
+  const { client } = await Tab.start();
+  assert.deepEqual(await client.profiles.namesIn('أحمد، علي؛ 田中；bob'), ['أحمد', 'علي', '田中', 'bob']);
+});

@@ -28,7 +28,7 @@ export function people(client, label, hint, props = {}) {
       .map(({ user, name }) => ({ text: `${user}, `, label: name || user, detail: name && user }));
     return Object.assign(found, { note: isIncomplete && KEEP_TYPING });
   };
-  const completion = new Completion(part.input, [{ pattern: /([^,;\s][^,;]*)$/, find }]);
+  const completion = new Completion(part.input, [{ pattern: /([^,;，；、،؛\s][^,;，；、،؛]*)$/, find }]);
   part.input.after(completion.el);
   return { ...part, withNames: picker(client, part) };
 }

@@ -1,7 +1,7 @@
 // While a region is unreachable, the server accepts only exact usernames that it knows. For any other name, the user
 // picks one of the people whom it may mean.
 
-import { fold } from '../shared/fold.mjs';
+import { hasWord } from '../shared/names.mjs';
 
 /** @import { Client } from './client.mjs' */
 
@@ -41,9 +41,9 @@ export async function nameMatches(client, { reason, message, text_args: args }, 
  * @returns {Person[]}
  */
 function membersLike(client, text) {
-  const typed = fold(text).split(/\s+/);
-  const matches = (/** @type {string[]} */ words) => typed.every((part) => words.some((word) => word.startsWith(part)));
+  const typed = text.split(/\s+/);
+  const matches = (/** @type {string} */ names) => typed.every((word) => hasWord(names, word));
   const users = new Set(client.list().flatMap((c) => c.listed).map(({ user }) => user));
   return [...users].map((user) => ({ user, ...client.profiles.known.get(user) }))
-    .filter(({ user, name = '', deactivated }) => !deactivated && matches(fold(`${user} ${name}`).split(/\s+/)));
+    .filter(({ user, name = '', deactivated }) => !deactivated && matches(`${user} ${name}`));
 }

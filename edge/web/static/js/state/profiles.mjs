@@ -216,7 +216,7 @@ export class Profiles {
    */
   async namesIn(text) {
     const names = [];
-    for (const entry of text.split(/[,;，、]/).map((part) => part.trim().replace(/\s+/g, ' ')).filter(Boolean)) {
+    for (const entry of text.split(/[,;，；、،؛]/).map((part) => part.trim().replace(/\s+/g, ' ')).filter(Boolean)) {
       const isNamed = ({ name = '' }) => fold(name) === fold(entry);
       const isList = USERNAMES.test(entry) && !(await this.find(entry).catch(() => [])).some(isNamed);
       names.push(...(isList ? entry.split(' ') : [entry]));
