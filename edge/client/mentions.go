@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// mention is an @ and a name, but not within a word or an e-mail address.
-var mention = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])@([A-Za-z0-9._:@-]{1,64})`)
+// mention is an @, also in full width, and a name, but not within a word or an e-mail address.
+var mention = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])[@＠]([A-Za-z0-9._:@-]{1,64})`)
 
 // Mentions returns the value of wire.Send.Mentions for the text of a message or an edit: @name
 // mentions a user and @room all members, except in code and links. Punctuation after a name isn't part of it. Only the
@@ -25,7 +25,7 @@ func TypedMentions(text string) (users []string) { return mentions(text, event.M
 
 // mentions returns whom a text mentions. here is the meaning of @here.
 func mentions(text, here string) (users []string) {
-	if !strings.Contains(text, "@") {
+	if !strings.ContainsAny(text, "@＠") {
 		return nil
 	}
 

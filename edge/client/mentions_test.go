@@ -21,6 +21,7 @@ func TestMentionsMatchTheWebClient(t *testing.T) {
 		{"@bob @bob: (@a:b@c) @... @", []string{"bob", "a:b@c"}},
 		{"ann@example.net x@room", nil},
 		{"@rooms @Room @Bob", []string{"rooms", "@room", "Bob"}},
+		{"確認＠bobさん、＠room", []string{"bob", "@room"}},
 		{"@here: look", []string{"@room"}},
 		{"@Channel, @channels", []string{"@room", "channels"}},
 		{"**@ann** _@bob_ __hi @cem__ ~~@dan~~ @e_f_", []string{"ann", "bob", "cem", "dan", "e_f_"}},

@@ -94,7 +94,7 @@ func (m *model) completeMention(before string) (tea.Cmd, bool) {
 	if len(found) == 0 || strings.HasSuffix(before, " ") {
 		return nil, false
 	}
-	typed := before[found[len(found)-1][1]-1:]
+	typed := "@" + before[found[len(found)-1][1]:]
 	users, areAll := m.knownMembers()
 	if c := m.currentConversation(); c != nil && !c.isDirect() {
 		users = append(users, event.MentionRoom)
@@ -133,7 +133,11 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 // userSuggestions returns the users whose username, or a word of whose display name, starts with typed. This user
 // comes last.
 func (m *model) userSuggestions(typed, prefix string, users []string) []suggestion {
-	query := " " + fold.Text(strings.TrimLeft(typed, `@"`))
+	query := fold.Text(strings.TrimLeft(typed, `@"`))
+	if first, _ := utf8.DecodeRuneInString(query); !isUnspaced(first) {
+		query = " " + query // otherwise a word may begin at any character
+	}
+
 	var found, own []suggestion
 	for _, user := range users {
 		handle := strings.TrimPrefix(user, "@")

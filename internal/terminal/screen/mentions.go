@@ -14,16 +14,25 @@ import (
 
 var (
 	// mentionStart matches an @ that isn't within a word or an e-mail address.
-	mentionStart = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])@`)
+	mentionStart = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])[@＠]`)
 	// usernameStart matches the username that a text may begin with, and the punctuation after it.
 	usernameStart = regexp.MustCompile(`^[A-Za-z0-9._:@-]*`)
+	// nextWord matches a text that goes on with another word.
+	nextWord = regexp.MustCompile(`^\p{Zs}+\pL`)
 	// everyone has the names that mention all members.
 	everyone = []string{"room", "here", "channel"}
 )
 
 // mentionsIn returns whom a text mentions. Display names count if all members of the conversation are known.
 func (m *model) mentionsIn(c *conversation, text string) []string {
-	if users, areAll := m.members(c); areAll {
+	users, areAll := m.members(c)
+	for _, at := range slices.Backward(mentionPositions(text)) {
+		if m.isInDoubt(text[at:], users, areAll) {
+			text = text[:at] + " " + text[at:]
+		}
+	}
+
+	if areAll {
 		text = m.replaceMentions(text, users, func(user, after string) string {
 			if usernameStart.FindString(after) != "" {
 				return user + " "
@@ -32,6 +41,34 @@ func (m *model) mentionsIn(c *conversation, text string) []string {
 		})
 	}
 	return client.TypedMentions(text)
+}
+
+// isInDoubt reports whether the text after an @ begins with a username, but may mean somebody else: "@Alex Kim" must
+// not mention alex.
+func (m *model) isInDoubt(text string, users []string, areAll bool) bool {
+	word := strings.TrimRight(usernameStart.FindString(text), ".:@-")
+	if word == "" || slices.Contains(everyone, strings.ToLower(word)) {
+		return false
+	}
+
+	isExact := slices.Contains(users, word)
+	if user, n := m.matchName(text, users); areAll && !isExact && (user == "" || n > len(word)) {
+		return user == "" && slices.ContainsFunc(users, func(other string) bool { return strings.EqualFold(other, word) })
+	}
+
+	typed := fold.Text(text)
+	hasRival := slices.ContainsFunc(users, func(other string) bool {
+		name := fold.Text(m.people.profiles[other].Name)
+		if strings.EqualFold(other, word) || !strings.HasPrefix(name, strings.ToLower(word)+" ") {
+			return false
+		}
+		rest, isTyped := strings.CutPrefix(typed, name)
+		return !isExact || (isTyped && !continuesWord(rest))
+	})
+
+	isKnown := isExact || m.people.profiles[word].Name != ""
+	mayBeGivenName := !areAll && !isKnown && word != strings.ToLower(word) && nextWord.MatchString(text[len(word):])
+	return hasRival || mayBeGivenName
 }
 
 // withNames returns a text with the display names of the users that it mentions.
@@ -123,6 +160,10 @@ func (m *model) matchName(text string, users []string) (user string, length int)
 // directly.
 func continuesWord(text string) bool {
 	r, n := utf8.DecodeRuneInString(strings.TrimLeft(text, ".:@-"))
-	return n > 0 && (r == '_' || unicode.In(r, unicode.L, unicode.M, unicode.N)) &&
-		!unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai)
+	return n > 0 && (r == '_' || unicode.In(r, unicode.L, unicode.M, unicode.N)) && !isUnspaced(r)
+}
+
+// isUnspaced reports whether a character is of a script in which a word can end without a space.
+func isUnspaced(r rune) bool {
+	return unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul, unicode.Thai)
 }
