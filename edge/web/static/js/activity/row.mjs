@@ -2,7 +2,8 @@
 
 import { directionOf } from '../shared/direction.mjs';
 import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
-import { clip, count, exactTime, time } from '../shared/format.mjs';
+import { clip, exactTime, time } from '../shared/format.mjs';
+import { number, plural, rich, t } from '../shared/i18n.mjs';
 import { plain } from '../shared/markdown.mjs';
 import { isGroup, mentioned, mentions, ROOM } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
@@ -46,7 +47,26 @@ const drawExcerpt = (parts) => parts.map(({ text, isMention, isMe }) =>
  */
 function reactorsOf([first, ...others]) {
   if (others.length === 0) return first;
-  return `${first} and ${others.length === 1 ? others[0] : count(others.length, 'other')}`;
+  if (others.length === 1) return t('{name} and {other}', { name: first, other: others[0] });
+  return plural(others.length, '{name} and {count} other', '{name} and {count} others', { name: first });
+}
+
+/**
+ * Says what has happened, and where.
+ * @param {string} kind
+ * @param {string} group the mention of a group by which the user was mentioned, or ""
+ * @param {string | null} room null for a direct message
+ */
+function placeOf(kind, group, room) {
+  if (room === null) {
+    if (kind === 'reply') return t('Thread in a direct message');
+    if (kind === 'reaction') return t('Reaction in a direct message');
+    return group ? t('{mention} mention in a direct message', { mention: group }) : t('Mention in a direct message');
+  }
+
+  if (kind === 'reply') return t('Thread in {room}', { room });
+  if (kind === 'reaction') return t('Reaction in {room}', { room });
+  return group ? t('{mention} mention in {room}', { mention: group, room }) : t('Mention in {room}', { room });
 }
 
 /**
@@ -59,7 +79,6 @@ export function faceOf(client, { key, items, unread }) {
   const c = client.get(event.conv);
   const byName = event.mentions?.includes(client.me);
   const group = event.mentions?.includes(ROOM) ? '@room' : '@here';
-  const what = { mention: byName ? 'Mention' : `${group} mention`, reply: 'Thread', reaction: 'Reaction' }[kind];
   const users = [...new Set(items.map((item) => item.event.from))];
   const shown = (kind === 'reaction' && parent) || event;
   const emoji = new Map();
@@ -74,7 +93,7 @@ export function faceOf(client, { key, items, unread }) {
     kind,
     ts,
     unread,
-    where: `${what} in ${c.direct ? 'a direct message' : client.title(c)}`,
+    where: placeOf(kind, byName ? '' : group, c.direct ? null : client.title(c)),
     isEncrypted: c.isEncrypted,
     user: event.from,
     profile: { name: client.profiles.name(event.from), picture: client.profiles.of(event.from).picture },
@@ -93,21 +112,22 @@ export function faceOf(client, { key, items, unread }) {
  */
 export function draw(face, on) {
   const { key, kind, ts, unread, where, isEncrypted, user, profile, who, emoji, text, dir, root, isCurrent } = face;
-  const replies = kind === 'reply' && unread > 0 && count(unread, 'new reply', 'new replies');
+  const replies = kind === 'reply' && unread > 0 && plural(unread, '{count} new reply', '{count} new replies');
   return h('li', { class: `activity-row ${kind}-row${unread ? ' unread' : ''}`, 'data-key': key },
     h('button', {
       class: 'activity-item', type: 'button', 'aria-current': isCurrent && 'true', onclick: () => on.open(key),
     },
-    unread > 0 && h('span', { class: 'sr' }, 'Unread. '),
+    unread > 0 && h('span', { class: 'sr' }, t('Unread.'), ' '),
     h('span', { class: 'activity-where' }, icon(ICONS[kind]), h('span', { class: isEncrypted && 'encrypted' }, where),
       h('time', { title: exactTime(ts) }, time(ts))),
     avatar(user, 'person', '', profile),
     h('span', { class: 'activity-main' },
       h('bdi', { class: 'activity-who' }, who),
-      root && h('span', { class: 'activity-root' }, 'Replied to: ', h('bdi', { dir: root.dir }, drawExcerpt(root.text))),
-      h('span', { class: 'excerpt', dir }, drawExcerpt(text)),
+      root && h('span', { class: 'activity-root' },
+        rich('Replied to: {message}', { message: h('bdi', { dir: root.dir, lang: '' }, drawExcerpt(root.text)) })),
+      h('span', { class: 'excerpt', dir, lang: '' }, drawExcerpt(text)),
       emoji.length > 0 && h('span', { class: 'activity-emoji' },
-        emoji.map(([reaction, n]) => h('span', {}, `${reaction} ${n}`))),
+        emoji.map(([reaction, n]) => h('span', {}, `${reaction} ${number(n)}`))),
       replies && h('span', { class: 'activity-replies' }, replies))),
-    unread > 0 && iconButton('check', 'Mark as read', () => on.markRead(key), { class: 'activity-read' }));
+    unread > 0 && iconButton('check', t('Mark as read'), () => on.markRead(key), { class: 'activity-read' }));
 }

@@ -2,6 +2,7 @@
 
 import { h, icon, iconButton, loadStyles, Rows, setText } from '../shared/dom.mjs';
 import { day, dayAt } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { threadOf } from '../state/activity.mjs';
 import { idOf } from '../state/log.mjs';
 import { arrows } from '../views/view_dialog.mjs';
@@ -16,10 +17,13 @@ const NEAR = 600; // px from the end of the list at which the next page is loade
 
 /** @type {{kind: Filter['kind'], label: string, empty: string}[]} */
 const TABS = [
-  { kind: undefined, label: 'All', empty: 'Mentions, thread replies, and reactions to your messages appear here.' },
-  { kind: 'mention', label: 'Mentions', empty: 'When someone mentions you, it appears here.' },
-  { kind: 'reply', label: 'Threads', empty: 'Replies in threads that you follow appear here.' },
-  { kind: 'reaction', label: 'Reactions', empty: 'When someone reacts to your message, it appears here.' },
+  {
+    kind: undefined, label: t('All'),
+    empty: t('Mentions, thread replies, and reactions to your messages appear here.'),
+  },
+  { kind: 'mention', label: t('Mentions'), empty: t('When someone mentions you, it appears here.') },
+  { kind: 'reply', label: t('Threads'), empty: t('Replies in threads that you follow appear here.') },
+  { kind: 'reaction', label: t('Reactions'), empty: t('When someone reacts to your message, it appears here.') },
 ];
 
 await loadStyles(new URL('activity.css', import.meta.url));
@@ -41,14 +45,14 @@ export class ActivityView {
     type: 'button', role: 'tab', id: `activity-${tab.kind ?? 'all'}`, onclick: () => this.#choose(tab),
   }, tab.label));
   #unreadOnly = h('input', { type: 'checkbox', role: 'switch', onchange: () => this.start() });
-  #markAll = iconButton('checkAll', 'Mark all as read', () => this.#markAllRead());
+  #markAll = iconButton('checkAll', t('Mark all as read'), () => this.#markAllRead());
   #list = h('ul', { onkeydown: this.#move.bind(this), onfocusin: () => this.#stopAt(focusedKey()) });
   #notice = h('p', { class: 'activity-notice', role: 'status' });
-  #retry = h('button', { class: 'link', type: 'button', onclick: () => this.#client.activity.refresh() }, 'Retry');
+  #retry = h('button', { class: 'link', type: 'button', onclick: () => this.#client.activity.refresh() }, t('Retry'));
   #emptyTitle = h('strong', {});
   #emptyText = h('span', {});
   #empty = h('p', { class: 'activity-empty' }, icon('inbox'), this.#emptyTitle, this.#emptyText);
-  #loading = h('p', { class: 'hint' }, 'Loading…');
+  #loading = h('p', { class: 'hint' }, t('Loading…'));
   #panel = h('div', { class: 'activity-list', role: 'tabpanel', onscroll: () => this.#loadMore() },
     this.#list, this.#empty, this.#loading);
   #drawn;
@@ -74,9 +78,11 @@ export class ActivityView {
     const onkeydown = ({ key }) => key === 'Escape' && onClose();
     /** @type {HTMLElement} */
     this.el = h('section', { class: 'activity', 'aria-labelledby': 'activity-title', onkeydown },
-      h('header', {}, iconButton('back', 'Close activity', onClose), h('h2', { id: 'activity-title' }, 'Activity'),
-        h('label', {}, 'Unread', this.#unreadOnly), this.#markAll),
-      h('div', { class: 'tabs', role: 'tablist', 'aria-label': 'Filter activity', onkeydown: onTabKey }, this.#tabs),
+      h('header', {}, iconButton('back', t('Close activity'), onClose),
+        h('h2', { id: 'activity-title' }, t('Activity')),
+        h('label', {}, t('Unread'), this.#unreadOnly), this.#markAll),
+      h('div', { class: 'tabs', role: 'tablist', 'aria-label': t('Filter activity'), onkeydown: onTabKey },
+        this.#tabs),
       h('div', { class: 'activity-state' }, this.#notice, this.#retry),
       this.#panel);
   }
@@ -124,8 +130,8 @@ export class ActivityView {
     this.#retry.hidden = !feed.error || !isOnline;
     this.#loading.hidden = !isOnline || Boolean(feed.error) || (feed.isLoaded && !feed.next);
     this.#empty.hidden = this.#rows.length > 0 || !feed.isLoaded || Boolean(feed.next) || feed.isIncomplete;
-    setText(this.#emptyTitle, feed.filter.unread ? 'You’re all caught up' : 'Nothing here yet');
-    setText(this.#emptyText, feed.filter.unread ? 'Turn off Unread to see earlier activity.' : this.#tab.empty);
+    setText(this.#emptyTitle, feed.filter.unread ? t('You’re all caught up') : t('Nothing here yet'));
+    setText(this.#emptyText, feed.filter.unread ? t('Turn off Unread to see earlier activity.') : this.#tab.empty);
     this.#loadMore();
   }
 
@@ -221,7 +227,8 @@ export class ActivityView {
  * @param {boolean} isOnline
  */
 function noticeOf({ error, isIncomplete, isLoaded }, isOnline) {
-  if (!isOnline) return `Activity will ${isLoaded ? 'update' : 'load'} when you’re back online.`;
-  if (error) return `Couldn’t load activity. ${error.message}`;
-  return isIncomplete ? 'Some activity is temporarily unavailable.' : '';
+  if (!isOnline && isLoaded) return t('Activity will update when you’re back online.');
+  if (!isOnline) return t('Activity will load when you’re back online.');
+  if (error) return `${t('Couldn’t load activity.')} ${error.message}`;
+  return isIncomplete ? t('Some activity is temporarily unavailable.') : '';
 }

@@ -1,6 +1,7 @@
 // A field in which users are found by their names.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { nameMatches } from '../state/name_matches.mjs';
 import { KEEP_TYPING } from '../state/profiles.mjs';
 import { Completion } from '../views/view_complete.mjs';
@@ -41,7 +42,7 @@ export function people(client, label, hint, props = {}) {
  * @returns {(request: (names: string[]) => Promise<unknown>) => Promise<void>}
  */
 function picker(client, { el, input }) {
-  const offer = h('div', { class: 'name-matches', role: 'group', 'aria-label': 'Matching people', hidden: true });
+  const offer = h('div', { class: 'name-matches', role: 'group', 'aria-label': t('Matching people'), hidden: true });
   el.append(offer);
   input.addEventListener('input', () => { offer.hidden = true; });
 

@@ -1,7 +1,8 @@
 // The Members tab: who is in a room or group, and the ways to add, promote and remove people in a room.
 
 import { avatar, h, iconButton, Rows, setText } from '../shared/dom.mjs';
-import { count, regionClass } from '../shared/format.mjs';
+import { regionClass } from '../shared/format.mjs';
+import { plural, rich, t } from '../shared/i18n.mjs';
 import { keyOf } from '../shared/names.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { KEEP_TYPING } from '../state/profiles.mjs';
@@ -23,8 +24,8 @@ const SEARCH_FROM = 10; // members
 /** @type {MakeTab} */
 export function membersTab(client, c) {
   if (c.isGroup) return memberList(client, c);
-  const names = people(client, 'Add people', 'Separate names with commas.', { required: true });
-  const add = form('Add', () => names.withNames(async (typed) => {
+  const names = people(client, t('Add people'), t('Separate names with commas.'), { required: true });
+  const add = form(t('Add'), () => names.withNames(async (typed) => {
     await client.add(c.id, typed);
     names.input.value = '';
   }), names.el);
@@ -73,8 +74,8 @@ function memberList(client, c) {
     return page ?? { results: [] };
   });
   const title = h('h3', {});
-  const search = searchField('Find members', () => client.on.changed());
-  const list = h('ul', { class: 'members', 'aria-label': 'Members' });
+  const search = searchField(t('Find members'), () => client.on.changed());
+  const list = h('ul', { class: 'members', 'aria-label': t('Members') });
   const rows = new Rows(list, {
     face: (/** @type {Member} */ member) => faceOf(client, c, member),
     make: (/** @type {ReturnType<typeof faceOf>} */ face) => row(client, c, face),
@@ -104,11 +105,13 @@ function memberList(client, c) {
     const shown = [...new Map([...others.results, ...all].filter(matches).map((m) => [m.user, m])).values()];
     const isSearched = others.query !== null && canSearch && !others.error;
     const hasMore = isPartial && !isSearched;
-    const none = hasMore ? `No match among the first ${all.length} members` : 'No members found';
+    const none = hasMore
+      ? plural(all.length, 'No match in the first {count} member', 'No match among the first {count} members')
+      : t('No members found');
     let note = shown.length === 0 ? none : '';
-    if (others.isLoading) note &&= 'Loading…';
+    if (others.isLoading) note &&= t('Loading…');
     else if (others.isIncomplete) note = KEEP_TYPING;
-    setText(title, count(c.count, 'member'));
+    setText(title, plural(c.count, '{count} member', '{count} members'));
     search.hidden = c.count < SEARCH_FROM && !search.value;
     rows.update(shown);
     end.update({ isEmpty: all.length === 0, note, hasMore });
@@ -143,7 +146,8 @@ function faceOf(client, c, { user, home, role }) {
     presence: isMe ? '' : client.signals.statusOf(user),
     status: client.profiles.statusOf(user),
     access: c.access.get(user) ?? '',
-    addedBy: adder && (adder === client.me ? 'you' : client.profiles.name(adder, c.id)),
+    addedBy: adder && client.profiles.name(adder, c.id),
+    isAddedByMe: adder === client.me,
     isManaged: c.isOwned && !isMe,
   };
 }
@@ -157,32 +161,36 @@ function row(client, c, face) {
   const { user, home, name, hasUsername, picture, isMe, isBot, isOwner, presence, status, access, isManaged } = face;
   const changeRole = () => client.role(c.id, [user], isOwner ? 'member' : 'owner')
     .catch((error) => client.on.notice(error.message));
-  const remove = () => confirm('Remove from this room?', [
-    h('bdi', {}, name), hasUsername && ` (${user})`,
-    isBot ? ' will lose access to this room.' : ' and their bots will lose access to this room.',
-    c.isPublic && !isBot && ' They can join again, unless you ban them.',
-  ], 'Remove', () => client.remove(c.id, [user]));
+  const fullName = () => h('bdi', {}, h('bdi', {}, name), hasUsername && ` (${user})`);
+  const remove = () => confirm(t('Remove from this room?'), [
+    h('span', {}, isBot ? rich('{name} will lose access to this room.', { name: fullName() })
+      : rich('{name} and their bots will lose access to this room.', { name: fullName() })),
+    c.isPublic && !isBot ? ` ${t('They can join again, unless you ban them.')}` : '',
+  ], t('Remove'), () => client.remove(c.id, [user]));
   const removeSigned = () => confirmSignedRemoval(client, c, user, false);
   /** @type {import('../views/view_dialog.mjs').Entry[][]} */
-  const groups = [[['shield', isOwner ? 'Make member' : 'Make owner', changeRole]], [
-    ['close', 'Remove from room…', c.isEncrypted ? removeSigned : remove, 'danger'],
-    ['ban', 'Ban from room…', () => confirmBan(client, c, user), 'danger'],
+  const groups = [[['shield', isOwner ? t('Make member') : t('Make owner'), changeRole]], [
+    ['close', t('Remove from room…'), c.isEncrypted ? removeSigned : remove, 'danger'],
+    ['ban', t('Ban from room…'), () => confirmBan(client, c, user), 'danger'],
   ]];
-  const options = iconButton('more', `Manage ${user}`, () => menu(options, { name, groups }), { 'aria-haspopup': 'menu' });
+  const options = iconButton('more', t('Manage {name}', { name: user }), () => menu(options, { name, groups }),
+    { 'aria-haspopup': 'menu' });
   const showProfile = () => client.on.profile(user);
   return h('li', { 'data-user': user },
     avatar(user, 'person', presence, { name, picture }),
     h('span', { class: 'member' },
-      h('button', { class: 'name', type: 'button', onclick: showProfile }, h('bdi', {}, name), isMe && ' (you)'),
+      h('button', { class: 'name', type: 'button', onclick: showProfile },
+        isMe ? rich('{name} (you)', { name: h('bdi', {}, name) }) : h('bdi', {}, name)),
       h('span', { class: 'meta' },
         hasUsername && h('span', {}, user),
-        h('span', { class: 'net' }, h('span', { class: regionClass(home), title: 'Home region' }, home)),
+        h('span', { class: 'net' }, h('span', { class: regionClass(home), title: t('Home region') }, home)),
         PRESENCE[presence] && h('span', {}, PRESENCE[presence]),
-        face.addedBy && h('span', {}, 'Added by ', h('bdi', {}, face.addedBy)),
+        face.addedBy && h('span', {},
+          face.isAddedByMe ? t('Added by you') : rich('Added by {name}', { name: h('bdi', {}, face.addedBy) })),
         access && h('span', {}, access),
-        status && h('bdi', {}, status))),
-    isBot && h('span', { class: 'tag' }, 'Bot'),
-    face.isDeactivated && h('span', { class: 'tag' }, 'Deactivated'),
-    isOwner && h('span', { class: 'tag' }, 'Owner'),
+        status && h('bdi', { lang: '' }, status))),
+    isBot && h('span', { class: 'tag' }, t('Bot')),
+    face.isDeactivated && h('span', { class: 'tag' }, t('Deactivated')),
+    isOwner && h('span', { class: 'tag' }, t('Owner')),
     isManaged && options);
 }

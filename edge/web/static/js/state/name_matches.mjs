@@ -1,6 +1,7 @@
 // While a region is unreachable, the server accepts only exact usernames that it knows. For any other name, the user
 // picks one of the people whom it may mean.
 
+import { t } from '../shared/i18n.mjs';
 import { hasWord } from '../shared/names.mjs';
 
 /** @import { Client } from './client.mjs' */
@@ -26,10 +27,10 @@ export async function nameMatches(client, { reason, message, text_args: args }, 
   /** @type {Person[]} */
   const listed = await client.profiles.find(name).catch(() => []); // the directory may be off
   const people = new Map([...listed, ...membersLike(client, name)].map((person) => [person.user, person]));
-  const problem = people.delete(name) ? `“${name}” is in a region that can’t be reached right now.`
-    : `Can’t look up “${name}” while a region is unreachable.`;
-  const advice = people.size > 0 ? 'Select who you meant, or try again later.'
-    : 'Check the username, or try again later.';
+  const problem = people.delete(name) ? t('“{name}” is in a region that can’t be reached right now.', { name })
+    : t('Can’t look up “{name}” while a region is unreachable.', { name });
+  const advice = people.size > 0 ? t('Select who you meant, or try again later.')
+    : t('Check the username, or try again later.');
   return { name, people: [...people.values()].slice(0, MOST), message: `${problem} ${advice}` };
 }
 

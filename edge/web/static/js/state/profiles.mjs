@@ -4,6 +4,7 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { fold } from '../shared/fold.mjs';
 import { ownZone, timeIn } from '../shared/format.mjs';
+import { t } from '../shared/i18n.mjs';
 import { isEncrypted } from './encrypted.mjs';
 import { MemberSearch } from './member_search.mjs';
 import { requestPatiently } from './retries.mjs';
@@ -15,7 +16,7 @@ const FRESH = 300_000; // ms after which the profile of a user who writes is req
 const MINUTE = 60_000;
 
 /** What a list of people says if `search` was incomplete. */
-export const KEEP_TYPING = 'Keep typing to find more people.';
+export const KEEP_TYPING = t('Keep typing to find more people.');
 
 /** @typedef {{status?: string, status_until?: number, time_zone?: string, hide_time?: boolean}} Details */
 
@@ -146,7 +147,7 @@ export class Profiles {
   localTimeOf(user) {
     const zone = this.detailsOf(user).time_zone;
     const time = zone && timeIn(zone, this.#date());
-    return time ? `${time} local time` : '';
+    return time ? t('{time} local time', { time }) : '';
   }
 
   /** Has the views drawn again at the next full minute. */

@@ -3,6 +3,7 @@
 import { clip } from '../shared/format.mjs';
 import { placesIn } from '../shared/errors.mjs';
 import { fold } from '../shared/fold.mjs';
+import { t } from '../shared/i18n.mjs';
 import { contentOf } from './items.mjs';
 import { idOf } from './log.mjs';
 import { plain } from '../shared/markdown.mjs';
@@ -131,7 +132,7 @@ export class Search {
       if (isUnavailable(error)) client.retries.postpone(this.#retry, error);
       this.state = error.code === 'lost' ? 'lost' : 'failed';
       this.joinable = room;
-      this.error = room ? `Join “${room.name}” to search its messages.` : error.message;
+      this.error = room ? t('Join “{room}” to search its messages.', { room: room.name }) : error.message;
       if (!after) this.results = [];
     }
     client.on.changed();

@@ -1,5 +1,6 @@
 // Sender sends what waits in the outbox, and shows it in its conversation once the server has it.
 
+import { t } from '../shared/i18n.mjs';
 import { typedNames } from '../shared/mentions.mjs';
 import { Conversation } from './conversation.mjs';
 import { isEncrypted } from './encrypted.mjs';
@@ -45,7 +46,7 @@ export class Sender {
     this.flush();
   }
 
-  async #send({ t, ...said }) {
+  async #send({ t: type, ...said }) {
     const { client } = this;
     const item = client.outbox.items.find(({ key }) => key === said.key);
     const { files, forwarded } = isEncrypted(said.conv) ? {} : item; // files with their names
@@ -68,8 +69,8 @@ export class Sender {
           return;
         }
         said = sealed;
-      } else client.direct?.onSend({ t, ...said });
-      const { origin, seq, ts, n } = await client.connection.request({ t, ...said });
+      } else client.direct?.onSend({ t: type, ...said });
+      const { origin, seq, ts, n } = await client.connection.request({ t: type, ...said });
       const event = { ...said, files, forwarded, origin, seq, ts, n, from: client.me, own: true };
       event.took = client.outbox.acknowledge(said.key, event);
       client.encrypted.screen({ conv: said.conv, events: [event] });
@@ -88,7 +89,7 @@ export class Sender {
         return;
       }
 
-      error.message = client.explain(error, { t, ...said });
+      error.message = client.explain(error, { t: type, ...said });
       const wait = client.outbox.refused(said.key, error, client.connection.hasOutage);
       if (wait > 0) this.#flushAfter(wait);
       else if (error.code !== 'unavailable') this.#strand(said.conv, error);
@@ -151,8 +152,8 @@ export class Sender {
   #strand(conv, { message }) {
     const { client } = this;
     if (client.get(conv)) return;
-    client.on.notice(`A message wasn’t sent. ${message}`);
-    const c = new Conversation({ id: conv, kind: 'room', name: 'Unavailable conversation', member_count: 0 });
+    client.on.notice(`${t('A message wasn’t sent.')} ${message}`);
+    const c = new Conversation({ id: conv, kind: 'room', name: t('Unavailable conversation'), member_count: 0 });
     c.member = false;
     client.conversations.set(conv, c);
   }

@@ -1,6 +1,7 @@
 // Completion: names that are offered above the field while the user types one.
 
 import { h } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 
 const MOST = 8;
 
@@ -13,7 +14,9 @@ export class Completion {
   // has matched. The array may have a note, which is shown below the suggestions.
   constructor(field, sources) {
     Object.assign(this, { field, sources });
-    this.el = h('ul', { class: 'completion', id: `${field.id}-completion`, role: 'listbox', 'aria-label': 'Suggestions', hidden: true });
+    this.el = h('ul', {
+      class: 'completion', id: `${field.id}-completion`, role: 'listbox', 'aria-label': t('Suggestions'), hidden: true,
+    });
     this.found = [];
     this.asked = 0;
     field.setAttribute('aria-controls', this.el.id);

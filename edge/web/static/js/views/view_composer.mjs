@@ -4,7 +4,8 @@
 import { directionOf, firstDirection, hasRightToLeft } from '../shared/direction.mjs';
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
-import { clip, count } from '../shared/format.mjs';
+import { clip } from '../shared/format.mjs';
+import { plural, rich, t } from '../shared/i18n.mjs';
 import { endsInCode, plain } from '../shared/markdown.mjs';
 import { AT, ROOM } from '../shared/mentions.mjs';
 import { hasWord, keyOf } from '../shared/names.mjs';
@@ -30,8 +31,8 @@ const IN_NAME = String.raw`[\p{L}\p{M}\p{N}\u200c._:・·'’-]`;
 const BEGUN_NAME = new RegExp(`${AT}(${IN_NAME}*)$`, 'u');
 const BEGUN_FULL_NAME = new RegExp(`${AT}(${IN_NAME}+(?:[ \u3000]${IN_NAME}+){1,3})$`, 'u');
 const GROUPS = [ // the names of each, and what it does
-  [['room', 'channel'], 'Notify everyone in this room'],
-  [['here'], 'Notify members who are active now'],
+  [['room', 'channel'], t('Notify everyone in this room')],
+  [['here'], t('Notify members who are active now')],
 ];
 
 // brief is a name that fits one line of the field on a phone.
@@ -41,7 +42,17 @@ const brief = (name) => clip(name, 22);
 export function tooLong(text, most, what = 'message') {
   const { read } = new TextEncoder().encodeInto(text, new Uint8Array(most));
   const excess = [...text.slice(read)].length;
-  return excess > 0 ? `This ${what} is too long. Shorten it by ${count(excess, 'character')}.` : '';
+  if (excess === 0) return '';
+  if (what === 'name') {
+    return plural(excess, 'This name is too long. Shorten it by {count} character.',
+      'This name is too long. Shorten it by {count} characters.');
+  }
+  if (what === 'topic') {
+    return plural(excess, 'This topic is too long. Shorten it by {count} character.',
+      'This topic is too long. Shorten it by {count} characters.');
+  }
+  return plural(excess, 'This message is too long. Shorten it by {count} character.',
+    'This message is too long. Shorten it by {count} characters.');
 }
 
 export class ComposerView {
@@ -52,7 +63,7 @@ export class ComposerView {
     this.thread = null; // the first message of the thread to which this writes
     this.about = null; // {kind: "reply" or "edit", ref, root, from, text, target, author?, initial?}
     this.field = h('textarea', {
-      id, rows: 1, 'aria-label': label, dir: 'auto',
+      id, rows: 1, 'aria-label': label, dir: 'auto', lang: '',
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
     });
     this.field.addEventListener('beforeinput', () => {
@@ -69,10 +80,14 @@ export class ComposerView {
     ]);
     this.problem = h('p', { class: 'problem', role: 'alert' });
     this.aboutText = h('span', {});
-    this.aboutLine = h('div', { class: 'about', hidden: true }, this.aboutText, iconButton('close', 'Cancel', () => this.#cancel()));
+    this.aboutLine = h('div', { class: 'about', hidden: true },
+      this.aboutText, iconButton('close', t('Cancel'), () => this.#cancel()));
     // A phone's keyboard stays: the button does not take the focus.
-    this.button = iconButton('send', 'Send', () => this.#send(), { class: 'send', onmousedown: (event) => event.preventDefault() });
-    this.smile = iconButton('smile', 'Insert emoji', () => chooseEmoji(this.smile, store, (emoji) => this.#insert(emoji)), { class: 'smile', 'aria-haspopup': 'dialog' });
+    this.button = iconButton('send', t('Send'), () => this.#send(),
+      { class: 'send', onmousedown: (event) => event.preventDefault() });
+    this.smile = iconButton('smile', t('Insert emoji'),
+      () => chooseEmoji(this.smile, store, (emoji) => this.#insert(emoji)),
+      { class: 'smile', 'aria-haspopup': 'dialog' });
     this.added = new AddedFiles({
       remove: (upload) => {
         client.files.remove(this.#draft(), upload);
@@ -84,7 +99,7 @@ export class ComposerView {
       },
     });
     this.input = h('input', { type: 'file', multiple: true, hidden: true, onchange: () => this.#add([...this.input.files]) });
-    this.attach = iconButton('clip', 'Attach files', () => this.input.click(), { class: 'attach' });
+    this.attach = iconButton('clip', t('Attach files'), () => this.input.click(), { class: 'attach' });
     this.outsiders = new OutsidersView(client);
     this.readOnly = new ReadOnlyView(client, on.leave);
     const line = h('div', { class: 'composer-line' }, this.input, this.attach, this.field, this.formatting.el, this.smile, this.button);
@@ -117,10 +132,12 @@ export class ComposerView {
     const isDisabled = !c.canPost || !this.readOnly.el.hidden;
     for (const part of [this.field, this.smile, this.button, this.attach, ...this.formatting.el.children]) part.disabled = isDisabled;
     if (hadFocus && wasReadOnly === this.readOnly.el.hidden) this.focus();
-    const to = `${c.isEncrypted && !c.direct ? 'the room ' : ''}${brief(this.client.title(c))}`; // not a person's name
-    this.field.placeholder = c.member ? thread ? 'Reply…' : `Message ${to}` : 'You’re no longer a member';
+    const name = brief(this.client.title(c));
+    const isRoom = c.isEncrypted && !c.direct; // its name mustn't pass for a person's
+    const to = isRoom ? t('Message the room {name}', { name }) : t('Message {name}', { name });
+    this.field.placeholder = c.member ? thread ? t('Reply…') : to : t('You’re no longer a member');
     this.field.readOnly = c.isEncrypted && this.client.drafts.isLocked(this.#shown); // or typing would replace it
-    if (this.field.readOnly) this.field.placeholder = 'Loading your draft…';
+    if (this.field.readOnly) this.field.placeholder = t('Loading your draft…');
   }
 
   // people are the members whose name begins so, and then those that have it within. Several words must begin a name.
@@ -216,8 +233,9 @@ export class ComposerView {
   #dropped(event, { files, items }) {
     if (files.length === 0 || !this.#takesFiles) return;
     event.preventDefault();
-    if ([...items].some((item) => item.webkitGetAsEntry?.()?.isDirectory)) this.problem.textContent = 'You can’t attach a folder. Select the files inside it instead.';
-    else this.#add([...files]);
+    if ([...items].some((item) => item.webkitGetAsEntry?.()?.isDirectory)) {
+      this.problem.textContent = t('You can’t attach a folder. Select the files inside it instead.');
+    } else this.#add([...files]);
   }
 
   #add(files) {
@@ -293,7 +311,7 @@ export class ComposerView {
       return true;
     }
 
-    setText(this.problem, 'Save or cancel this edit first.');
+    setText(this.problem, t('Save or cancel this edit first.'));
     this.focus();
     return false;
   }
@@ -303,7 +321,12 @@ export class ComposerView {
     this.about = about;
     this.aboutLine.hidden = about === null;
     this.el.classList.toggle('editing', about?.kind === 'edit');
-    if (about) this.aboutText.replaceChildren(about.kind === 'edit' ? 'Editing: ' : `Replying to ${this.client.profiles.name(about.from, this.conv)}: `, caveat(about), h('bdi', { dir: directionOf(about.text) }, clip(plain(about.text, about.author), 120)));
+    if (about) {
+      const line = clip(plain(about.text, about.author), 120);
+      const message = h('span', {}, caveat(about), h('bdi', { dir: directionOf(about.text), lang: '' }, line));
+      this.aboutText.replaceChildren(...about.kind === 'edit' ? rich('Editing: {message}', { message })
+        : rich('Replying to {name}: {message}', { name: this.client.profiles.name(about.from, this.conv), message }));
+    }
     this.#size();
     this.#direct();
   }
@@ -349,7 +372,7 @@ export class ComposerView {
 
     if (wasEditing) {
       this.#restore();
-      this.client.on.notice('Your text is back in your draft. Save or cancel this edit to see it.');
+      this.client.on.notice(t('Your text is back in your draft. Save or cancel this edit to see it.'));
     }
     this.focus();
   }
@@ -392,9 +415,9 @@ export class ComposerView {
     if ((!text && uploads.length === 0) || this.field.disabled || this.field.readOnly) return;
 
     const hasFailed = uploads.some(({ state }) => state === 'failed');
-    this.problem.textContent = hasFailed ? 'A file failed to upload. Remove it to send your message.'
+    this.problem.textContent = hasFailed ? t('A file failed to upload. Remove it to send your message.')
       : tooLong(text, this.#most);
-    if (!this.#followEdited()) this.problem.textContent = 'Couldn’t find this message. Copy your text, then cancel.';
+    if (!this.#followEdited()) this.problem.textContent = t('Couldn’t find this message. Copy your text, then cancel.');
     if (this.problem.textContent) return;
 
     const c = client.get(this.conv);

@@ -1,18 +1,22 @@
 // The composer's formatting toolbar and its shortcuts. Both only insert Markdown, in a way that the browser can undo.
 
 import { h, icon } from '../shared/dom.mjs';
+import { isolate, t, tAs } from '../shared/i18n.mjs';
 import { JOINED } from '../shared/names.mjs';
 import { arrows } from './view_dialog.mjs';
 import { CTRL, isControl, shortcutKey } from './view_keys.mjs';
 
 /** @type {{label: string, path: string, mark?: string, prefix?: string, key?: string}[]} */
 const STYLES = [
-  { label: 'Bold', mark: '**', key: 'B', path: 'M6.5 10h4a2.75 2.75 0 0 0 0-5.5h-4v11h4.75a2.75 2.75 0 0 0 0-5.5Z' },
-  { label: 'Italic', mark: '*', key: 'I', path: 'M9 4.5h5M6 15.5h5M11.5 4.5l-3 11' },
-  { label: 'Strikethrough', mark: '~', key: 'Shift+X', path: 'M4 10h12M13 6c-1-2.5-6.5-2-6 1.2M7 14c1 2.5 7 2 6-1.5' },
-  { label: 'Code', mark: '`', key: 'E', path: 'M7 6l-4 4 4 4M13 6l4 4-4 4' },
-  { label: 'Quote', prefix: '> ', path: 'M4 4.5v11M8 6h8M8 10h8M8 14h5' },
-  { label: 'Bulleted list', prefix: '- ', path: 'M7.5 6h9M7.5 10h9M7.5 14h9M4 6h.01M4 10h.01M4 14h.01' },
+  { label: t('Bold'), mark: '**', key: 'B', path: 'M6.5 10h4a2.75 2.75 0 0 0 0-5.5h-4v11h4.75a2.75 2.75 0 0 0 0-5.5Z' },
+  { label: t('Italic'), mark: '*', key: 'I', path: 'M9 4.5h5M6 15.5h5M11.5 4.5l-3 11' },
+  {
+    label: t('Strikethrough'), mark: '~', key: 'Shift+X',
+    path: 'M4 10h12M13 6c-1-2.5-6.5-2-6 1.2M7 14c1 2.5 7 2 6-1.5',
+  },
+  { label: tAs('format', 'Code'), mark: '`', key: 'E', path: 'M7 6l-4 4 4 4M13 6l4 4-4 4' },
+  { label: tAs('format', 'Quote'), prefix: '> ', path: 'M4 4.5v11M8 6h8M8 10h8M8 14h5' },
+  { label: t('Bulleted list'), prefix: '- ', path: 'M7.5 6h9M7.5 10h9M7.5 14h9M4 6h.01M4 10h.01M4 14h.01' },
 ];
 
 /**
@@ -34,13 +38,14 @@ export class Formatting {
   /** @param {HTMLTextAreaElement} field */
   constructor(field) {
     this.#field = field;
+    const props = { class: 'formatting', role: 'toolbar', 'aria-label': t('Formatting') };
     /** @type {HTMLElement} */
-    this.el = h('div', { class: 'formatting', role: 'toolbar', 'aria-label': 'Formatting' }, STYLES.map((style, i) => h('button', {
+    this.el = h('div', props, STYLES.map((style, i) => h('button', {
       type: 'button',
       class: 'icon-button',
       tabindex: i === 0 ? 0 : -1,
       'aria-label': style.label,
-      title: style.key ? `${style.label} (${CTRL}${style.key})` : style.label,
+      title: style.key ? `${style.label} (${isolate(CTRL + style.key)})` : style.label,
       onclick: () => this.#apply(style),
     }, icon('', style.path))));
     this.el.addEventListener('mousedown', (event) => event.preventDefault()); // a phone's keyboard stays

@@ -1,6 +1,7 @@
 // The people and public rooms that a search has found, between the conversations and the messages.
 
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
+import { t } from '../shared/i18n.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { KEEP_TYPING } from '../state/profiles.mjs';
 import { describeMissingRooms, describeRoom } from '../state/rooms.mjs';
@@ -44,7 +45,7 @@ export class MatchesView {
     this.#people = new Lookup(client, (text) => unlessDisabled(client.profiles.search(text)));
     /** @type {Lookup<Room>} */
     this.#rooms = new Lookup(client, (text) => unlessDisabled(client.rooms.list(text, REQUESTED)));
-    this.#sections = ['People', 'Public rooms'].map((name) => {
+    this.#sections = [t('People'), t('Public rooms')].map((name) => {
       const list = h('ul', {});
       const rows = new Rows(list, { face: (/** @type {object} */ face) => face, make: this.#row.bind(this) });
       return { rows, el: h('section', { 'aria-label': name }, h('h2', {}, name), list) };
@@ -88,7 +89,7 @@ export class MatchesView {
       [...this.#people.results].sort((a, b) => isExact(b) - isExact(a)).map(({ user, name, picture, bot }) => ({
         key: user,
         title: name || user,
-        detail: [name && user, user === me && 'You', bot && 'Bot'].filter(Boolean).join(' · '),
+        detail: [name && user, user === me && t('You'), bot && t('Bot')].filter(Boolean).join(' · '),
         picture,
       })),
       this.#rooms.results.map((room) => ({
@@ -107,7 +108,7 @@ export class MatchesView {
     this.#rooms.retryMissing();
     const hasFailed = connection.state === 'online' && (this.#people.error || this.#rooms.error);
     const missing = this.#people.isIncomplete ? KEEP_TYPING : describeMissingRooms(this.#rooms);
-    setText(this.#status, hasFailed ? 'Some people or rooms may be missing. Try again in a moment.' : missing);
+    setText(this.#status, hasFailed ? t('Some people or rooms may be missing. Try again in a moment.') : missing);
   }
 
   /** @param {Match & {isTabStop: boolean}} match */

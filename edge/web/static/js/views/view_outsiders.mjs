@@ -1,6 +1,7 @@
 // Tells the writer that someone whom they have mentioned isn't in the room, and offers to add them.
 
 import { h } from '../shared/dom.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { addressed, fullNameIn, isGroup, mentions, typedNames } from '../shared/mentions.mjs';
 import { listed } from '../state/items.mjs';
 
@@ -62,10 +63,11 @@ export class OutsidersView {
     if (users.length === 0 || turn !== this.#turn) return;
     const add = () => client.add(c.id, users).then(() => this.clear(), (error) => client.on.notice(error.message));
     this.el.replaceChildren(
-      h('bdi', {}, listed(users.map((user) => client.profiles.name(user)))),
-      users.length === 1 ? ' isn’t in this room, and wasn’t notified. ' : ' aren’t in this room, and weren’t notified. ',
-      h('button', { class: 'link', type: 'button', onclick: add }, 'Add to room'), ' ',
-      h('button', { class: 'link', type: 'button', onclick: () => this.clear() }, 'Dismiss'));
+      plural(users.length, '{names} isn’t in this room, and wasn’t notified.',
+        '{names} aren’t in this room, and weren’t notified.',
+        { names: listed(users.map((user) => client.profiles.name(user))) }), ' ',
+      h('button', { class: 'link', type: 'button', onclick: add }, t('Add to room')), ' ',
+      h('button', { class: 'link', type: 'button', onclick: () => this.clear() }, t('Dismiss')));
     this.el.hidden = false;
   }
 

@@ -2,6 +2,7 @@
 // dialogs, or the user could type on between Enter and the question.
 
 import { h } from '../shared/dom.mjs';
+import { plural, rich, t } from '../shared/i18n.mjs';
 import { dialog, form } from './view_dialog.mjs';
 
 /**
@@ -10,11 +11,12 @@ import { dialog, form } from './view_dialog.mjs';
  * @param {() => void} send
  */
 export function confirmRoomMention(client, c, send) {
-  const box = dialog(`Notify all ${c.count.toLocaleString()} members?`,
+  const box = dialog(plural(c.count, 'Notify {count} member?', 'Notify all {count} members?'),
     h('p', { tabindex: -1, autofocus: true }, // on a button, a space would answer the question
-      'Everyone in ', h('bdi', {}, client.title(c)), ' will be notified, including people who are offline. ',
-      'To reach only those who are active now, use @here.'),
-    form('Send to everyone', () => {
+      rich('Everyone in {room} will be notified, including people who are offline.',
+        { room: h('bdi', {}, client.title(c)) }), ' ',
+      t('To reach only those who are active now, use @here.')),
+    form(t('Send to everyone'), () => {
       box.close();
       send();
     }));

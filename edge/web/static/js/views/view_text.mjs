@@ -3,6 +3,7 @@
 import { parse as addressOf } from '../shared/address.mjs';
 import { directionOfNodes } from '../shared/direction.mjs';
 import { h } from '../shared/dom.mjs';
+import { plural } from '../shared/i18n.mjs';
 import { parse } from '../shared/markdown.mjs';
 import { isGroup, mentions } from '../shared/mentions.mjs';
 import { codeBlock } from './view_code.mjs';
@@ -24,7 +25,8 @@ function drawn(node, names, on) {
   const inside = nodes.flatMap((child) => drawn(child, marked, on));
   if (tag === 'a') return link(href, inside, on);
   const dir = BLOCKS.has(tag) ? directionOfNodes(nodes, [...names.values()]) : tag === 'code' && 'auto';
-  return h(tag, { dir, value: marker?.length > 1 ? parseInt(marker, 10) : null }, ...inside);
+  const value = marker?.length > 1 ? parseInt(marker, 10) : null;
+  return h(tag, { dir, lang: BLOCKS.has(tag) && '', value }, ...inside);
 }
 
 function mention(user, name, on) {
@@ -80,7 +82,8 @@ function link(href, inside, on) {
  */
 export const remarks = (message, repeats = 0) => [
   message.warning && h('span', { class: message.warning.isCalm ? 'remark' : 'remark warned' }, message.warning.text,
-    repeats > 0 && ` This also applies to their next ${repeats === 1 ? 'message' : `${repeats} messages`}.`),
+    repeats > 0 && ` ${plural(repeats, 'This also applies to their next message.',
+      'This also applies to their next {count} messages.')}`),
   message.repeated && h('span', { class: 'remark warned' }, message.repeated),
   message.written && h('span', { class: 'remark' }, message.written),
 ];
