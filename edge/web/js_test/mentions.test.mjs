@@ -75,7 +75,9 @@ for (const [what, inRoom, inDirectory, want] of [
   test(`"@Alex Kim" ${what}`, async () => {
     const tab = await inLargeRoom();
     tab.client.send(CONV, { text: '@Alex Kim hi' });
-    for (const { id, conv } of tab.socket.take('find')) await tab.socket.frame({ re: id, ...conv ? inRoom : inDirectory });
+    for (const { id, conv } of tab.socket.take('find')) {
+      await tab.socket.frame({ re: id, ...conv ? inRoom : inDirectory });
+    }
     assert.deepEqual((await sent(tab)).mentions, want);
   });
 }

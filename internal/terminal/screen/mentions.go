@@ -53,7 +53,8 @@ func (m *model) isInDoubt(text string, users []string, areAll bool) bool {
 
 	isExact := slices.Contains(users, word)
 	if user, n := m.matchName(text, users); areAll && !isExact && (user == "" || n > len(word)) {
-		return user == "" && slices.ContainsFunc(users, func(other string) bool { return strings.EqualFold(other, word) })
+		isSpelling := func(other string) bool { return strings.EqualFold(other, word) }
+		return user == "" && slices.ContainsFunc(users, isSpelling)
 	}
 
 	typed := fold.Text(text)

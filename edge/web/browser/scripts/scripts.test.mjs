@@ -9,7 +9,8 @@ const NAMES = { alex: 'Alex Weber', ahmed: 'أحمد علي', zkim: 'Alex Kim', 
 const crowd = Array.from({ length: 243 }, (_, n) => `user${n}`); // they push the names with a z off the first page
 for (const user of [...crowd, ...Object.keys(NAMES)]) world.homes[user] = 'us-east';
 for (const [user, name] of Object.entries(NAMES)) world.setProfile(user, { name });
-const room = world.create('alice', { kind: 'room', name: 'Everyone', members: ['bob', ...Object.keys(NAMES), ...crowd] });
+const members = ['bob', ...Object.keys(NAMES), ...crowd];
+const room = world.create('alice', { kind: 'room', name: 'Everyone', members });
 
 const alice = await stay('alice');
 const { page, field } = alice;
@@ -79,7 +80,8 @@ test('a name doesn’t decide the direction of a draft, a message or an entry in
     const { href } = document.querySelector('link[href$="/shared/dom.mjs"]');
     const { draw, faceOf } = await import(new URL('../activity/row.mjs', href));
     const name = (user) => (user === 'ahmed' ? 'أحمد علي' : user);
-    const client = { me: 'alice', get: () => ({}), title: () => '', profiles: { name, of: (user) => ({ name: name(user) }) } };
+    const profiles = { name, of: (user) => ({ name: name(user) }) };
+    const client = { me: 'alice', get: () => ({}), title: () => '', profiles };
     return events.map((event) => {
       const row = draw(faceOf(client, { key: '', items: [{ kind: 'mention', ts: event.ts, event }] }), {});
       return row.querySelector('.excerpt').dir;

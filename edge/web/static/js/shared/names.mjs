@@ -3,7 +3,8 @@
 import { fold } from './fold.mjs';
 
 /** Matches a character of the scripts in which nothing marks the end of a word. */
-export const JOINED = /(?=\p{L})[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
+export const JOINED =
+  /(?=\p{L})[\p{scx=Han}\p{scx=Hira}\p{scx=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Lao}\p{sc=Khmer}\p{sc=Myanmar}]/u;
 
 const LONGEST = 512; // UTF-16 units in which a name is looked for
 const OPTIONAL_SPACE = new RegExp(`(?<=${JOINED.source}\\p{M}*) (?=${JOINED.source})`, 'gu');

@@ -101,7 +101,8 @@ export class Search {
   #request(after) {
     const { client, query, order } = this;
     const conv = this.conv ?? undefined;
-    const zone = HAS_DATE.test(query.normalize('NFKC')) ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
+    const hasDate = HAS_DATE.test(query.normalize('NFKC'));
+    const zone = hasDate ? new Intl.DateTimeFormat().resolvedOptions().timeZone : undefined;
     return client.request({ t: 'search', query, conv, order, after, limit: PAGE, time_zone: zone });
   }
 

@@ -146,7 +146,8 @@ export class ComposerView {
     const { profiles, me } = this.client;
     const begun = keyOf(typed);
     const isWord = !/\s/.test(typed);
-    const begins = ({ user }) => (isWord ? user.toLowerCase().startsWith(begun) || hasWord(profiles.of(user).name, typed)
+    const begins = ({ user }) => (isWord
+      ? user.toLowerCase().startsWith(begun) || hasWord(profiles.of(user).name, typed)
       : keyOf(profiles.of(user).name).startsWith(begun));
     const contains = (person) => !begins(person) && person.user.toLowerCase().includes(begun);
     const all = (await profiles.members.candidates(c, typed))

@@ -53,7 +53,8 @@ export class OutsidersView {
     if (queries.length === 0) return;
     const found = (await Promise.all([...new Set(queries)].slice(0, MOST)
       .map((query) => client.profiles.find(query).catch(() => [])))).flat();
-    const names = new Map([...found.map(({ user, name = '' }) => [user, name]), ...members]);
+    const names = new Map(members);
+    for (const { user, name } of found) names.set(user, name);
     const meant = addressed(text, [...found, ...c.people], true, (user) => names.get(user)) ?? [];
     /** @type {string[]} */
     const users = [];
