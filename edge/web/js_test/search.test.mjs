@@ -68,3 +68,7 @@ test('an excerpt of a text without spaces begins shortly before its match', () =
   const parts = excerpt({ event: { from: 'bob', text: `${'あ'.repeat(400)}会議です` }, spans: [[400, 402]] });
   assert.deepEqual(parts.map(({ text }) => text), ['…', 'あ'.repeat(20), '会議', 'です']);
 });
+
+test('an excerpt has the direction of its sentence', () => {
+  assert.equal(excerpt({ event: { from: 'ann', text: '@bob نعم' } }).map(({ text }) => text).join(''), '\u200f@bob نعم');
+});

@@ -1,6 +1,7 @@
 // Search finds messages on the server by their words.
 
 import { clip } from '../shared/format.mjs';
+import { directed, directionOf } from '../shared/direction.mjs';
 import { placesIn } from '../shared/errors.mjs';
 import { fold } from '../shared/fold.mjs';
 import { t } from '../shared/i18n.mjs';
@@ -185,6 +186,8 @@ export function excerpt({ event, spans = [] }) {
   const begin = first > BEFORE ? startBefore(line, first) : 0;
   const shown = clip(line.slice(begin), LONGEST);
   const parts = begin > 0 ? [{ text: '…', isMatch: false }] : [];
+  const mark = directed(shown, directionOf(raw)).slice(0, -shown.length);
+  if (mark) parts.unshift({ text: mark, isMatch: false });
   const add = (start, end, isMatch) => { if (start < end) parts.push({ text: shown.slice(start, end), isMatch }); };
   let at = 0;
   for (const [start, end] of places.map((place) => place.map((n) => n - begin)).filter(([, end]) => end <= shown.length)) {
