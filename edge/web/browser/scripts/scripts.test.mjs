@@ -16,7 +16,9 @@ const alice = await stay('alice');
 const { page, field } = alice;
 await alice.choose('Everyone');
 
-const directionOf = (locator) => locator.evaluate((el) => getComputedStyle(el).direction);
+const runs = (locator, want) => eventually(async () => { // a message is drawn again when its names arrive
+  assert.equal(await locator.evaluate((el) => getComputedStyle(el).direction), want, String(locator));
+});
 const offers = (...want) => eventually(async () => {
   assert.deepEqual(await page.locator('.completion:visible [role=option]').allTextContents(), want);
 });
@@ -66,14 +68,14 @@ test('emoji codes and italics work beside Japanese', async () => {
 test('a name doesn’t decide the direction of a draft, a message or an entry in Activity', async () => {
   for (const [draft, want] of [['@bob هل هذا جيد؟', 'rtl'], ['@أحمد علي sure', 'ltr'], ['نعم', 'rtl'], ['yes', 'ltr']]) {
     await field.fill(draft);
-    assert.equal(await directionOf(field), want, draft);
+    await runs(field, want);
   }
 
   const english = world.send('bob', room.id, { text: '@ahmed sure, is that OK?', mentions: ['ahmed'] });
   const arabic = world.send('bob', room.id, { text: '@alice هل هذا جيد؟\n- `ls` نعم\n> لا', mentions: ['alice'] });
-  assert.equal(await directionOf(alice.message('@أحمد علي sure, is that OK?').locator('.bubble > p')), 'ltr');
+  await runs(alice.message('@أحمد علي sure, is that OK?').locator('.bubble > p'), 'ltr');
   for (const part of ['p', 'ul', 'ul > li', 'blockquote']) {
-    assert.equal(await directionOf(alice.message('@alice هل هذا جيد؟').locator(`.bubble > ${part}`)), 'rtl', part);
+    await runs(alice.message('@alice هل هذا جيد؟').locator(`.bubble > ${part}`), 'rtl');
   }
 
   const directions = await page.evaluate(async (events) => {
