@@ -175,13 +175,12 @@ export class Actions {
       () => client.pins.change(conversation, id, !isPinned).catch((error) => client.on.notice(error.message))];
   }
 
-  // react adds the user's reaction, or takes it back. One that is not sent yet has no event
-  // to take back.
+  // react adds the user's reaction, or takes it back.
   react(id, text) {
     this.with(id, (item) => {
       const mine = ownReactions(item, this.client.me, text);
       if (mine.length === 0) this.#act(item, { kind: 'reaction', ref: id, text });
-      for (const ref of mine) if (!ref.startsWith('unsent/')) this.#act(item, { kind: 'delete', ref });
+      for (const ref of mine) this.#act(item, { kind: 'delete', ref });
     });
   }
 
