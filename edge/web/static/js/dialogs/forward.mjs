@@ -1,5 +1,6 @@
 // The dialog that forwards a message to other conversations, or to people.
 
+import { directionOf } from '../shared/direction.mjs';
 import { avatar, h, Rows, setText } from '../shared/dom.mjs';
 import { fold } from '../shared/fold.mjs';
 import { t, tAs } from '../shared/i18n.mjs';
@@ -168,7 +169,8 @@ export function forward(client, c, item) {
     setText(none, directory.isIncomplete && !directory.isLoading ? KEEP_TYPING : hint);
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const box = dialog(t('Forward message'), h('p', { class: 'quoted', dir: 'auto', lang: '' }, preview), remarks(item),
+  const box = dialog(t('Forward message'),
+    h('p', { class: 'quoted', dir: directionOf(item.text ?? ''), lang: '' }, preview), remarks(item),
     c.zone && h('p', { class: 'hint' },
       t('This message can only be forwarded to rooms stored in {zone}.', { zone: c.zone })),
     c.isEncrypted && h('p', { class: 'hint' }, t('This message can only be forwarded to encrypted conversations.')),

@@ -1,5 +1,6 @@
 // Reporting a message to the administrators, and banning someone from a room.
 
+import { directionOf } from '../shared/direction.mjs';
 import { h } from '../shared/dom.mjs';
 import { rich, t, tAs } from '../shared/i18n.mjs';
 import { authorOf, plain } from '../shared/markdown.mjs';
@@ -34,7 +35,7 @@ export function report(client, c, item) {
     client.on.notice(t('Report sent'));
   };
   const preview = item.text ? plain(item.text, authorOf(item)) : contentOf(item.event);
-  const quote = h('p', { class: 'quoted', dir: 'auto', lang: '' }, preview);
+  const quote = h('p', { class: 'quoted', dir: directionOf(item.text ?? ''), lang: '' }, preview);
   const box = dialog(t('Report message'), quote, remarks(item), form(tAs('verb', 'Report'), send,
     h('fieldset', { class: 'choice reasons' }, h('legend', {}, t('What’s wrong with this message?')), choices),
     c.isEncrypted && h('p', { class: 'hint' }, item.text

@@ -8,8 +8,7 @@ import { caveat, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { list, plural, t } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
-import { plain } from '../shared/markdown.mjs';
-import { withNames } from '../shared/mentions.mjs';
+import { inOneLine } from '../shared/mentions.mjs';
 import { repliesTo } from './summaries.mjs';
 
 const GROUP_WITHIN = 5 * 60_000;
@@ -440,7 +439,7 @@ export function lastWords(event, me, direct, nameOf = (user) => user, isGroup = 
   // In a list, the server presents a call as a message.
   if (event.key?.startsWith('call/') && event.text) return describeListedCall(event, me);
   if (event.kind !== 'message') return notice(event, nameOf, direct);
-  const text = event.text ? withNames(plain(event.text, event.forwarded || event.from), event.mentions, nameOf)
+  const text = event.text ? inOneLine(event, event.forwarded || event.from, nameOf)
     : contentOf(event) || t('Message deleted');
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is
   if (event.from === me) return caveat(event) + t('You: {message}', { message: isolated });

@@ -8,8 +8,7 @@ import { clip } from '../shared/format.mjs';
 import { isolate, number, t } from '../shared/i18n.mjs';
 import { contentOf } from '../state/items.mjs';
 import { idOf } from '../state/log.mjs';
-import { plain } from '../shared/markdown.mjs';
-import { calls, withNames } from '../shared/mentions.mjs';
+import { calls, inOneLine } from '../shared/mentions.mjs';
 import { closeRead, display, listShown, subscribe } from '../state/push.mjs';
 import * as settings from '../state/settings.mjs';
 import { rootOf } from '../state/summaries.mjs';
@@ -81,7 +80,7 @@ export class Alerts {
     if (settings.get('sound') === 'on') chime();
     if (settings.get('notify') !== 'on' || !allowed()) return;
     const words = isCall(event) ? describeCall(event, this.client.me)
-      : clip(text ? withNames(plain(text, event.forwarded || from), mentions, nameOf) : contentOf(event), 200);
+      : clip(text ? inOneLine({ text, mentions }, event.forwarded || from, nameOf) : contentOf(event), 200);
     const title = this.client.title(c);
     const thread = event.in_thread && rootOf(event);
     const said = { name: nameOf(from), message: words };

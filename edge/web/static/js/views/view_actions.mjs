@@ -3,6 +3,7 @@
 
 import { format as addressOf } from '../shared/address.mjs';
 import { copy } from '../shared/clipboard.mjs';
+import { directionOf } from '../shared/direction.mjs';
 import { h, icon, iconButton } from '../shared/dom.mjs';
 import { t } from '../shared/i18n.mjs';
 import { itemsOf, unsentEvent } from '../state/items.mjs';
@@ -199,7 +200,7 @@ export class Actions {
   }
 
   #delete(item) {
-    const quoted = h('p', { class: 'quoted', dir: 'auto', lang: '' }, item.text);
+    const quoted = h('p', { class: 'quoted', dir: directionOf(item.text ?? ''), lang: '' }, item.text);
     const box = dialog(t('Delete this message?'), quoted, form(t('Delete'), async () => {
       box.close();
       this.#act(item, { kind: 'delete', ref: item.id });

@@ -1,5 +1,6 @@
 // The conversations in the sidebar, below the headings of their sections.
 
+import { directed, directionOf } from '../shared/direction.mjs';
 import { avatar, h, icon, iconButton, Rows } from '../shared/dom.mjs';
 import { clip, when, writing } from '../shared/format.mjs';
 import { t } from '../shared/i18n.mjs';
@@ -105,7 +106,8 @@ function faceOf(client, c, isTabStop) {
     isGroup: c.isGroup,
     isPublic: c.isPublic,
     isEncrypted: c.isEncrypted,
-    preview: c.member ? clip(typing || (draft ? t('Draft: {text}', { text: draft }) : last), 120)
+    preview: c.member ? clip(typing
+      || (draft ? t('Draft: {text}', { text: directed(draft, directionOf(draft)) }) : last), 120)
       : t('You’re no longer a member'),
     at: c.last ? when(c.last.ts) : '',
     badge: badgeOf(client, c),

@@ -3,8 +3,7 @@
 import { avatar, h, icon, setText } from '../shared/dom.mjs';
 import { clip, few, when } from '../shared/format.mjs';
 import { plural, rich, t } from '../shared/i18n.mjs';
-import { plain } from '../shared/markdown.mjs';
-import { withNames } from '../shared/mentions.mjs';
+import { inOneLine } from '../shared/mentions.mjs';
 import { caveat } from '../state/encrypted.mjs';
 import { listed } from '../state/items.mjs';
 import { NOTHING } from '../state/thread_mark.mjs';
@@ -38,7 +37,7 @@ export function summaryFace({ replies, summary }, mark, profiles, conv) {
   const nameOf = (/** @type {string} */ user) => profiles.name(user, conv);
   const { participants = [], last } = summary ?? {};
   const unread = mark?.unread ?? NOTHING;
-  const words = last?.text ? withNames(plain(last.text, last.from), last.mentions, nameOf) : last?.files?.[0].name;
+  const words = last?.text ? inOneLine(last, last.from, nameOf) : last?.files?.[0].name;
   return {
     replies,
     people: participants.map((user) => ({ user, name: nameOf(user), picture: profiles.of(user).picture })),
