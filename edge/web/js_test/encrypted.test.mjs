@@ -463,7 +463,7 @@ test('a message says when it was written if the server’s time differs', async 
   server.time = now + 11 * 60_000;
   await tab.deliver(...events, server.post('bob', held), server.post('bob', odd));
   await tab.opened();
-  assert.deepEqual(tab.c.log.events.map(({ written }) => written?.split(' ')[0]), [undefined, 'Written', 'Signed']);
+  assert.deepEqual(tab.c.log.events.map(({ written }) => written && written.ts >= 9e15), [undefined, false, true]);
 });
 
 test('an encrypted direct conversation is named only after the user whom its ID fits', async (t) => {

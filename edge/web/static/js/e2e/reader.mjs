@@ -1,6 +1,5 @@
 // Opens the veiled events of encrypted conversations in place, so that all views of an event show the result.
 
-import { exactTime } from '../shared/format.mjs';
 import { t } from '../shared/i18n.mjs';
 import { asReceived } from '../state/encrypted.mjs';
 import { idOf } from '../state/log.mjs';
@@ -172,10 +171,6 @@ export class Reader {
   }
 }
 
-/** @param {number} ts any number that a sender chose */
-const writtenOn = (ts) => (Number.isNaN(new Date(ts).getTime()) ? t('Signed with an impossible date.')
-  : t('Written on {dateAndTime}.', { dateAndTime: exactTime(ts) }));
-
 /**
  * @param {any} event
  * @param {any} content
@@ -197,7 +192,7 @@ function show(event, { text, data, mentions, files, forwarded, ts, target, edite
       isCalm: warning === 'former_key',
       coversRun: warning === 'former_key' || warning === 'unverified_key',
     } : undefined,
-    written: !edited && Math.abs(event.ts - ts) > MAX_DELAY ? writtenOn(ts) : undefined,
+    written: !edited && Math.abs(event.ts - ts) > MAX_DELAY ? { ts } : undefined,
     unreadable: undefined,
   });
 }

@@ -3,7 +3,8 @@
 import { parse as addressOf } from '../shared/address.mjs';
 import { directionOfNodes } from '../shared/direction.mjs';
 import { h } from '../shared/dom.mjs';
-import { plural } from '../shared/i18n.mjs';
+import { exactTime } from '../shared/format.mjs';
+import { plural, t } from '../shared/i18n.mjs';
 import { parse } from '../shared/markdown.mjs';
 import { isGroup, mentions } from '../shared/mentions.mjs';
 import { codeBlock } from './view_code.mjs';
@@ -74,10 +75,14 @@ function link(href, inside, on) {
   return el;
 }
 
+/** @param {number} ts any number that a sender chose */
+const writtenOn = (ts) => (Number.isNaN(new Date(ts).getTime()) ? t('Signed with an impossible date.')
+  : t('Written on {dateAndTime}.', { dateAndTime: exactTime(ts) }));
+
 /**
  * Returns what readers should know about an encrypted message: its warning, whether it is a second copy, and its
  * signed time if that differs.
- * @param {{warning?: {text: string, isCalm?: boolean}, repeated?: string, written?: string}} message
+ * @param {{warning?: {text: string, isCalm?: boolean}, repeated?: string, written?: {ts: number}}} message
  * @param {number} [repeats] how many of the sender's next messages the warning also covers
  */
 export const remarks = (message, repeats = 0) => [
@@ -85,5 +90,5 @@ export const remarks = (message, repeats = 0) => [
     repeats > 0 && ` ${plural(repeats, 'This also applies to their next message.',
       'This also applies to their next {count} messages.')}`),
   message.repeated && h('span', { class: 'remark warned' }, message.repeated),
-  message.written && h('span', { class: 'remark' }, message.written),
+  message.written && h('span', { class: 'remark' }, writtenOn(message.written.ts)),
 ];
