@@ -164,10 +164,6 @@ export function writing(users) {
   return users.length === 1 ? t('{name} is typing…', { name }) : t('{name} and {other} are typing…', { name, other });
 }
 
-export function count(n, one, many = `${one}s`) {
-  return `${n} ${n === 1 ? one : many}`;
-}
-
 // regionOf is the region that an origin belongs to; the rest tells its foundings apart.
 export function regionOf(origin) {
   return origin.split('.')[0];
@@ -195,12 +191,6 @@ export function initials(name) {
   if (parts.length === 0) return characters(name.trim())[0] ?? '#';
   return (parts.length > 1 ? [parts[0][0], parts[1][0]] : parts[0].slice(0, 2)).join('').toUpperCase();
 }
-
-/**
- * Says that an outage hides some things, and that the user needn't do anything.
- * @param {string} things such as "Older messages"
- */
-export const unavailable = (things) => `${things} are temporarily unavailable. We’ll keep trying.`;
 
 /** Takes the place of one message that an outage hides. */
 export const UNAVAILABLE_MESSAGE = t('This message is temporarily unavailable.');
