@@ -49,7 +49,7 @@ const RESTRICTED_ACTIONS = ['message', 'edit', 'delete', 'reaction', 'pin', 'unp
 
 const USER = /^@?[A-Za-z0-9._:@-]{1,64}$/;
 const DATE = /^\d{4}-\d\d-\d\d(T.+)?$/;
-const FILTER = /(?:^|\s)(from|in|before|after|on|has):(?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"]*))/gi;
+const FILTER = /(?:^|\s)(from|in|before|after|on|has)[:：](?:["“”„«»]([^"“”„«»]*)["“”„«»]?|([^\s"]*))/gi;
 const MAX_SEARCH_WORDS = 50;
 
 /** @type {Record<string, string>} by error code */
