@@ -3,9 +3,8 @@
 import { h } from '../shared/dom.mjs';
 import { direction, t, tAs } from '../shared/i18n.mjs';
 import { dialog } from '../views/view_dialog.mjs';
-import { CTRL } from '../views/view_keys.mjs';
+import { CTRL, SHIFT } from '../views/view_keys.mjs';
 
-const SHIFT = `${tAs('key', 'Shift')}+`;
 const ENTER = tAs('key', 'Enter');
 
 /** @type {[string, string[][]][]} */

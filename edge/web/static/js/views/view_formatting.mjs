@@ -4,7 +4,7 @@ import { h, icon } from '../shared/dom.mjs';
 import { isolate, t, tAs } from '../shared/i18n.mjs';
 import { JOINED } from '../shared/names.mjs';
 import { arrows } from './view_dialog.mjs';
-import { CTRL, isControl, shortcutKey } from './view_keys.mjs';
+import { CTRL, isControl, SHIFT, shortcutKey } from './view_keys.mjs';
 
 /** @type {{label: string, path: string, mark?: string, prefix?: string, key?: string}[]} */
 const STYLES = [
@@ -45,9 +45,9 @@ export class Formatting {
       class: 'icon-button',
       tabindex: i === 0 ? 0 : -1,
       'aria-label': style.label,
-      title: style.key ? `${style.label} (${isolate(CTRL + style.key)})` : style.label,
+      title: style.key ? `${style.label} (${isolate(CTRL + style.key.replace('Shift+', SHIFT))})` : style.label,
       onclick: () => this.#apply(style),
-    }, icon('', style.path))));
+    }, icon(style.prefix ? 'list' : '', style.path))));
     this.el.addEventListener('mousedown', (event) => event.preventDefault()); // a phone's keyboard stays
     this.el.addEventListener('keydown', (event) => arrows(event, 'button', this.el));
   }

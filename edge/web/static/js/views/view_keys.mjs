@@ -7,6 +7,7 @@ export const [BACK_KEY, FORWARD_KEY] = direction === 'rtl' ? ['ArrowRight', 'Arr
 
 const isMac = /Mac|iP/.test(navigator.platform);
 export const CTRL = isMac ? '⌘' : `${tAs('key', 'Ctrl')}+`;
+export const SHIFT = `${tAs('key', 'Shift')}+`;
 
 // isControl reports whether a key is pressed with ⌘ or Ctrl. On a Mac, Ctrl moves the caret.
 export const isControl = (event) => (isMac ? event.metaKey : event.ctrlKey);

@@ -133,7 +133,8 @@ export function draw(f, on) {
           f.quoted && quote(f.quoted, on),
           f.forwarded && h('div', { class: 'forwarded' },
             rich('Forwarded from {name}', { name: h('bdi', {}, f.forwarded) })),
-          f.plain ? !f.files && h('p', { dir: 'auto', class: f.unreadable && 'unreadable' }, f.unreadable || f.text)
+          f.plain ? !f.files && h('p', { dir: 'auto', lang: !f.unreadable && '', class: f.unreadable && 'unreadable' },
+            f.unreadable || f.text)
             : laidOut(f.text, f.data, (text) => written(text, f.users, on, f.author)),
           f.files && (unsent?.needsFiles ? unsentFiles(f, on) : files(f.conv, f.files, on.url, !unsent)),
           f.preview && h('ul', { class: 'preview', 'aria-label': t('Linked message') },

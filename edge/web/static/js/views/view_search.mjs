@@ -13,7 +13,7 @@ const OPERATORS = [
   ['from:', 'bob', t('from a person')], ['in:', 'launch', t('in a conversation')],
   ['after:', '2026-01-31', t('after a date')], ['before:', '2026-01-31', t('before a date')],
   ['on:', '2026-01-31', t('on a date')], ['has:file', '', t('with a file')], ['has:link', '', t('with a link')],
-  ['"', 'release notes"', t('exact phrase')],
+  ['"', `${t('release notes')}"`, t('exact phrase')],
 ];
 
 export class SearchView {
