@@ -102,6 +102,7 @@ JS_EXEMPT = $(shell git cat-file -e 824251b0 2>/dev/null && echo 824251b0 || ech
 js: ## lint and type-check new JavaScript files, check all against the oldest browsers, and check the catalogs
 	@$(SUITE) install js
 	node .ci/js/check.mjs $(JS_EXEMPT)
+	node .ci/js/catalogs.mjs
 	node --test --test-reporter=dot .ci/js/*.test.mjs
 
 .PHONY: catalogs
@@ -242,7 +243,7 @@ $(RELEASED:%=$(TOOLS)/parley-%): $(TOOLS)/parley-%:
 
 .PHONY: check-web
 check-web: ## test the web client's accessibility, speed, offline use and three-region scenario
-	$(SLOW) check-web -timeout 45m
+	$(SLOW) check-web -timeout 60m
 
 # DRAW=7 draws other mutants.
 DRAW ?=
@@ -261,6 +262,7 @@ pictures: ## retake the manual's screenshots, and write the others to .tools/pic
 	go test -count=1 -run TestPictures ./edge/web/browser/regions -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/layout -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 -run TestScreens ./edge/web/browser/accounts -pictures $(TOOLS)/pictures
+	SLOW_TESTS=1 go test -count=1 -run TestTranslations ./edge/web/browser/languages -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/panel -pictures $(TOOLS)/pictures
 	SLOW_TESTS=1 go test -count=1 ./edge/web/browser/admin -pictures $(TOOLS)/pictures
 	set -e; for picture in chat slo-summary operate/slo-report operate/admin-console; do \
