@@ -2,7 +2,9 @@
 //
 //	conversation  reading and writing messages
 //	page          the list, notifications, use without a network, by keyboard and on a phone
-//	layout        the layouts of messages, the sidebar and the welcome screen, for make check-web
+//	layout        messages, the sidebar, the welcome screen, directions and time zones, for make check-web
+//	languages     choosing a language, and a tour in a pseudo-locale; in each translation in make check-web
+//	scripts       mentions and other text in scripts without spaces, or from right to left
 //	late          messages that arrive above the screen, for make check-web
 //	threads       threads, for make check-web
 //	activity      the activity view, for make check-web
