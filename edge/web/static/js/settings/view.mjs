@@ -3,7 +3,7 @@
 import { allow, allowed } from '../views/alerts.mjs';
 import { h, Rows } from '../shared/dom.mjs';
 import { duration, regionClass } from '../shared/format.mjs';
-import { plural, t } from '../shared/i18n.mjs';
+import { plural, shortList, t } from '../shared/i18n.mjs';
 import * as settings from '../state/settings.mjs';
 import { unsubscribe } from '../state/push.mjs';
 import { dialog } from '../views/view_dialog.mjs';
@@ -51,7 +51,7 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
       [t('Server'), online && welcome.node],
       [t('Latency'), online && clock.rtt !== null && duration(clock.rtt)],
       [t('Home region'), welcome?.home, welcome?.home],
-      [t('Other regions'), places.others.map(describePlace).join(', ')],
+      [t('Other regions'), shortList(places.others.map(describePlace))],
       [t('Unsent'), outbox.items.length > 0 && plural(outbox.items.length, '{count} message', '{count} messages')],
     ].filter(([, value]) => value));
   };

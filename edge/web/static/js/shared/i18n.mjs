@@ -100,6 +100,12 @@ export function fromServer(english, id = '', values = {}) {
  */
 export const list = (items, type = 'conjunction') => new Intl.ListFormat(language, { type }).format(items.map(isolate));
 
+/**
+ * Joins names in a small place, as in "a, b, c".
+ * @param {string[]} items
+ */
+export const shortList = (items) => new Intl.ListFormat(language, { style: 'narrow' }).format(items.map(isolate));
+
 /** @param {number} n */
 export const number = (n) => numbers.format(n);
 

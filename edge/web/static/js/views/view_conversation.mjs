@@ -6,7 +6,7 @@ import { isLookingAt } from './attention.mjs';
 import { keepFocus } from './focus.mjs';
 import { h, icon, iconButton, mark, Rows, setText } from '../shared/dom.mjs';
 import { day, when, writing } from '../shared/format.mjs';
-import { isolate, plural, t, tAs } from '../shared/i18n.mjs';
+import { plural, shortList, t, tAs } from '../shared/i18n.mjs';
 import { Keys } from './keys.mjs';
 import { arrange, listed } from '../state/items.mjs';
 import { compare, idOf } from '../state/log.mjs';
@@ -357,7 +357,7 @@ export class ConversationView {
     const names = c.people.length < 7 ? c.people.filter((p) => p.user !== me).map((p) => this.client.profiles.name(p.user, c.id)) : [];
     const few = !c.isGroup && !c.topic && names.length > 0 && names.length < 6 && names.length >= c.count - 1;
     const members = few
-      ? t('You, {names}', { names: names.map(isolate).join(', ') })
+      ? t('You, {names}', { names: shortList(names) })
       : plural(c.count, '{count} member', '{count} members');
     const time = other && !this.client.signals.isUnreachable(other.user)
       && this.client.profiles.localTimeOf(other.user);

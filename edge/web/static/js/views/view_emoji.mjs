@@ -2,13 +2,13 @@
 
 import { h } from '../shared/dom.mjs';
 import { load, recent, search, used } from '../shared/emoji.mjs';
-import { direction, t } from '../shared/i18n.mjs';
+import { direction, t, tAs } from '../shared/i18n.mjs';
 import { JOINED } from '../shared/names.mjs';
 import { retryOnReconnect } from '../shared/retry.mjs';
 import { modal, place } from './view_dialog.mjs';
 
 const GROUPS = [
-  t('Smileys'), t('People'), t('Animals & nature'), t('Food & drink'), t('Travel & places'),
+  t('Smileys'), tAs('emoji', 'People'), t('Animals & nature'), t('Food & drink'), t('Travel & places'),
   t('Activities'), t('Objects'), t('Symbols'), t('Flags'),
 ];
 
