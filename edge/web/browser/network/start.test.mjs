@@ -23,11 +23,12 @@ const passage = (n) => prose.slice((n * LETTERS) % (prose.length - LETTERS)).sli
  * Creates a user with a number of rooms, and a browser profile.
  * @param {import('node:test').TestContext} t
  * @param {number} size
+ * @param {string} [language] of the interface
  */
-async function readerOf(t, size) {
-  const user = `reader${size}`;
+async function readerOf(t, size, language = 'en') {
+  const user = `reader${size}${language}`;
   await actAs(user);
-  const writer = await actAs(`writer${size}`);
+  const writer = await actAs(`writer${size}${language}`);
   let conv;
   for (let n = 0; n < size; n++) {
     conv = await writer.create({ kind: 'room', name: `Room ${n}`, members: [user] });
@@ -46,9 +47,9 @@ async function readerOf(t, size) {
       network.reset();
       const context = await launch({ profile, serviceWorkers: 'allow', args: [TRUST, network.flag] });
       try {
-        const routes = (page) => page.addInitScript((token) => {
-          localStorage.setItem('parley.token', JSON.stringify(token));
-        }, tokenOf(user));
+        const routes = (page) => page.addInitScript((stored) => {
+          Object.assign(localStorage, stored);
+        }, { 'parley.token': JSON.stringify(tokenOf(user)), 'parley.language': language });
         const options = { context, routes, enter: () => {}, offline: true };
         const { page } = await Person.open(null, user, `${NODE}/#conv=${conv}`, options);
         const isShown = (news) => document.querySelector('[role=log]')?.textContent.includes(news);
@@ -63,13 +64,13 @@ async function readerOf(t, size) {
   };
 }
 
-for (const size of [10, 1000]) {
-  test(`a start with ${size} conversations takes at most ${MAX_TRIPS} round trips`, async (t) => {
-    const reader = await readerOf(t, size);
+for (const [size, language] of [[10, 'en'], [10, 'de'], [1000, 'en']]) {
+  test(`a start in ${language} with ${size} conversations takes at most ${MAX_TRIPS} round trips`, async (t) => {
+    const reader = await readerOf(t, size, language);
     const distance = await startDistance(NODE, 600);
     for (const start of ['cold', 'warm']) {
       const { trips, bytes } = await reader.start(distance, `News for the ${start} start`);
-      t.diagnostic(`${start}, ${size} conversations: ${trips} round trips, ${Math.round(bytes / 1000)} KB`);
+      t.diagnostic(`${start}, ${language}, ${size} conversations: ${trips} round trips, ${Math.round(bytes / 1000)} KB`);
       assert.ok(trips <= MAX_TRIPS, `${trips} round trips`);
     }
   });
