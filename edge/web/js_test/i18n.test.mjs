@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fromServer, list, plural, rich, t, tAs, useLanguage } from '../static/js/shared/i18n.mjs';
+import { fromServer, list, plural, rich, shortList, t, tAs, useLanguage } from '../static/js/shared/i18n.mjs';
 import { chooseLanguage } from '../static/js/shared/languages.mjs';
 
 const isolated = (text) => `\u2068${text}\u2069`;
@@ -24,6 +24,7 @@ test('a text is translated by its English and its context, or else stays English
   assert.deepEqual([t('Call'), tAs('verb', 'Call'), t('Empty'), t('constructor')], ['Anruf', 'Anrufen', 'Empty', 'constructor']);
   assert.equal(plural(1200, '{count} file', '{count} files'), '1.200 files');
   assert.equal(list(['a', 'b', 'c'], 'disjunction'), 'a, b oder c');
+  assert.equal(shortList(['a', 'b', 'c']), 'a, b, c');
 });
 
 test('a number gets its language’s plural form', () => {

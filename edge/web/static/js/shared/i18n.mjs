@@ -23,6 +23,7 @@ export let direction = 'ltr';
 let catalog = new Map();
 let pluralRules = new Intl.PluralRules(language);
 let numbers = new Intl.NumberFormat();
+let comma = ', ';
 
 /**
  * Sets the language. Modules translate their constants when they load, so start.mjs calls this before any other runs.
@@ -38,6 +39,7 @@ export function useLanguage(choice) {
   catalog = new Map(Object.entries(choice.texts ?? {}));
   pluralRules = new Intl.PluralRules(language);
   numbers = new Intl.NumberFormat(locale);
+  comma = new Intl.ListFormat(language).formatToParts(['a', 'b', 'c'])[1].value;
 }
 
 /**
@@ -101,10 +103,10 @@ export function fromServer(english, id = '', values = {}) {
 export const list = (items, type = 'conjunction') => new Intl.ListFormat(language, { type }).format(items.map(isolate));
 
 /**
- * Joins names in a small place, as in "a, b, c".
+ * Joins names without a final "and", as in "a, b, c", so that the list can go on.
  * @param {string[]} items
  */
-export const shortList = (items) => new Intl.ListFormat(language, { style: 'narrow' }).format(items.map(isolate));
+export const shortList = (items) => items.map(isolate).join(comma);
 
 /** @param {number} n */
 export const number = (n) => numbers.format(n);

@@ -6,7 +6,7 @@ import { avatar, h, icon, iconButton } from '../shared/dom.mjs';
 import {
   clip, day, duration, exactTime, hue, regionClass, regionOf, time, UNAVAILABLE_MESSAGE,
 } from '../shared/format.mjs';
-import { isolate, language, number, plural, rich, t, tAs } from '../shared/i18n.mjs';
+import { number, plural, rich, shortList, t, tAs } from '../shared/i18n.mjs';
 import { contentOf } from '../state/items.mjs';
 import { hasUncounted, reactionsOf } from '../state/reactions.mjs';
 import { authorOf } from '../shared/markdown.mjs';
@@ -22,7 +22,6 @@ import { refused, sending, unsentFace, unsentFiles } from './view_unsent.mjs';
 const JUMBO = /^[\p{Extended_Pictographic}\p{Emoji_Modifier}\p{Regional_Indicator}\u200d\ufe0f]{1,9}$/u; // a few emoji alone
 const REACTION = 24; // characters shown of a reaction
 const MAX_REACTORS = 100; // names in a reaction's tooltip, besides those with a warning
-const commas = new Intl.ListFormat(language, { style: 'narrow' });
 
 // face is all that an item shows: what its node is made of, and when it must be made again. thread is the message whose thread is shown.
 export function face(item, { me, room, users, seenId, client, thread, threads, sharedLabel, profiles, previewOf, quotedBy, notify, hails }) {
@@ -71,8 +70,7 @@ function quoteFace(id, quoted, nameOf) {
 // reactionFace says who has reacted with one text, and whether any of the reactions has a warning that isn't calm.
 function reactionFace({ reactionWarnings: warnings }, { text, count: people, isMinimum, isMine, users }, nameOf) {
   const named = [...users].filter(([, id], i) => i < MAX_REACTORS || warnings?.has(id));
-  const names = commas.format(named.map(([user, id]) =>
-    isolate(caveat({ warning: warnings?.get(id) }) + nameOf(user))));
+  const names = shortList(named.map(([user, id]) => caveat({ warning: warnings?.get(id) }) + nameOf(user)));
   const others = people - named.length;
   const who = names && others > 0
     ? plural(others, '{names}, and {count} other', '{names}, and {count} others', { names }) : names;

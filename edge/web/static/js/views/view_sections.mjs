@@ -3,7 +3,7 @@
 import { directed, directionOf } from '../shared/direction.mjs';
 import { avatar, h, icon, iconButton, Rows } from '../shared/dom.mjs';
 import { clip, when, writing } from '../shared/format.mjs';
-import { t } from '../shared/i18n.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { badgeOf } from '../state/badges.mjs';
 import { lastWords } from '../state/items.mjs';
 import { SECTIONS, toggleSection } from '../state/sections.mjs';
@@ -23,7 +23,7 @@ const HEADINGS = {
   Favorites: t('Favorites'),
   Rooms: t('Rooms'),
   'Direct messages': t('Direct messages'),
-  Archived: t('Archived'),
+  Archived: tAs('section', 'Archived'),
 };
 
 /** @type {Record<string, string>} */
