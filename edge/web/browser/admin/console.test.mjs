@@ -343,12 +343,13 @@ test('with a token, an export says what it lacks and is then downloaded', async 
 });
 
 test('the console and its dialogs stay English and left to right in Arabic', async () => {
-  const alice = await open({}, { ...WIDE, locale: 'ar-EG' });
+  const signIn = (page) => page.getByRole('button', { name: 'alice' }).click();
+  const alice = await open({}, { ...WIDE, locale: 'ar-EG', enter: signIn });
   const { page } = alice;
   const isEnglish = async (locator) => {
     const seen = await locator.evaluate((el) => [el.lang, el.dir, getComputedStyle(el).textAlign]);
     assert.deepEqual(seen, ['en', 'ltr', 'left']);
-    assert.doesNotMatch(await locator.evaluate((el) => el.outerHTML), /[٠-٩]/);
+    assert.doesNotMatch(await locator.evaluate((el) => el.outerHTML), /\p{sc=Arabic}/u);
   };
   await page.evaluate(() => { location.hash = '#/admin/users'; });
   await page.getByRole('button', { name: /^Actions for/ }).last().click();
