@@ -32,7 +32,8 @@ async function open(options, texts = {}) {
   for (const { id } of [room, long, launchRoom]) world.read('alice', id);
 
   const routes = (page) => page.route('**/locales/*.json', (route) => route.fulfill({ json: texts }));
-  return enter(browser, world, 'alice', { ...DESK, ...options, routes });
+  const signIn = (page) => page.getByRole('button', { name: 'alice' }).click(); // Arabic isolates the name
+  return enter(browser, world, 'alice', { ...DESK, ...options, routes, enter: signIn });
 }
 
 /**
