@@ -29,21 +29,25 @@ func TestFeatureOfACommandHasTheCommandsVersion(t *testing.T) {
 	assert.EqualValues(t, 5, ReportedTexts.since)
 }
 
-func readUpgradesPage(t *testing.T) string {
+func readOperatorsPage(t *testing.T, name string) string {
 	t.Helper()
-	page, err := os.ReadFile("../../docs/operate/upgrades.md")
+	page, err := os.ReadFile("../../docs/operate/" + name)
 	require.NoError(t, err)
 	return string(page)
 }
 
-func TestManualDescribesEveryEntryVersion(t *testing.T) {
-	var want []string
-	for version := state.VersionFirstRelease + 1; version <= state.Version; version++ {
-		want = append(want, fmt.Sprintf("| [%d](#version-%[1]d) |", version), fmt.Sprint("### Version ", version))
+func TestUpgradeNotesCoverEveryEntryVersion(t *testing.T) {
+	page := readOperatorsPage(t, "upgrade-notes.md")
+	has := func(format string, version int) bool {
+		return regexp.MustCompile(fmt.Sprintf(format, version)).MatchString(page)
 	}
 
-	rowOrHeading := regexp.MustCompile(`\| \[\d+\]\(#version-\d+\) \||### Version \d+`)
-	assert.ElementsMatch(t, want, rowOrHeading.FindAllString(readUpgradesPage(t), -1))
+	for version := state.VersionFirstRelease; version <= state.Version; version++ {
+		assert.True(t, has(`(?m)^\| [^|]+ \| %d \|`, version), "no release in the table has entry version %d", version)
+	}
+	for version := state.VersionFirstRelease; version < state.Version; version++ {
+		assert.True(t, has(`(?m)^## From .*entry version %d\b`, version), "no section for entry version %d", version)
+	}
 }
 
 func TestManualListsTheFeaturesThatNeedEveryRegion(t *testing.T) {
@@ -57,7 +61,7 @@ func TestManualListsTheFeaturesThatNeedEveryRegion(t *testing.T) {
 		}
 	}
 
-	_, section, _ := strings.Cut(readUpgradesPage(t), "\n## Features that need every region\n")
+	_, section, _ := strings.Cut(readOperatorsPage(t, "upgrades.md"), "\n## Features that need every region\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	section = strings.ToLower(strings.ReplaceAll(section, "`", ""))
 	assert.ElementsMatch(t, declared, regexp.MustCompile(`(?m)^\| .+ \| \d+ \| .+$`).FindAllString(section, -1))
