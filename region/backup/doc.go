@@ -23,6 +23,20 @@
 //   - Source.Find never chooses between logs. RestoreFiles restores no file that only an unrelated log has backed up.
 //   - Backups of other regions and other files in the same place are not changed.
 //
+// # Edge cases and reasons
+//
+//   - A backup without backup.json is incomplete. That file, the label "log" and the lists of file IDs are never
+//     encrypted.
+//   - A manual backup has no deadline, but fails after five minutes without data. A recovery uses it only if it is
+//     named.
+//   - A log that was restored on a spare node counts as unrelated only from the region's next backup on. Backups that
+//     can't be read, and those from the minute before a recovery, are kept and reported too (unrelated.go).
+//   - To label a backup, a node unpacks its shard 0, which needs twice that shard's size free in data_dir.
+//   - Backups leave out cached files and unsent uploads. A schedule doesn't reread an unmodified file that it already
+//     has.
+//   - While copying files fails, no file expires. If it takes longer than the interval, the schedule finishes the files
+//     in progress, backs up the log again, and continues. So large files on a narrow link can delay a backup.
+//
 // # Ownership
 //
 // The target stores which backups exist. A Schedule caches the latest result, protected by its mutex.

@@ -45,6 +45,46 @@
 // The writer never reads trimmed rows, because they lack content. If it would have to, it copies the log's state
 // instead (copy.go), and the events follow in the background (older.go).
 //
+// # What a recovery restores
+//
+// The database can restore everything below except files and the text of reported encrypted messages. Other regions are
+// a second source:
+//
+//   - Conversations, with their members, bans and read marks: the regions with a replica. Once a region has no member
+//     in a room, its database misses the room's later removals and deletions, so only those regions have them.
+//   - Accounts, profiles, bots, revocations, ended invitations, exemptions from moves, and the audit log: all regions.
+//   - Reports: all regions in the room's zone.
+//   - Blocks: the standby, and the other user's home.
+//   - Followed threads and their marks: the standby, and regions that have had a replica since before the change.
+//   - Notification settings, saved messages and push subscriptions: the standby.
+//   - Files: the regions that keep or cache them.
+//
+// If a record in the database is damaged and the log has an older version, the restore falls back to that version, and
+// may report the record only in the log line "cannot restore from the database".
+//
+// A rollback is detected only by a reader (state/replica_rollback.go), so a single region needs a database for that.
+// The database misses a copy from before the region's last recovery, and other regions miss a copy from before the last
+// two. A snapshot that includes memory goes undetected once the log has grown past its former end. An original that was
+// stopped while a second copy ran reports a rollback instead of a second copy, and can still be recovered.
+//
+// # Missing content
+//
+// A partition can lack content that the log has trimmed: after the restore of an older dump, or if the log was
+// recovered from a backup and the region has dropped the replica since. The region copies that content from any region
+// that has it.
+//
+//   - After either event, every move to the region waits for its database: the former home keeps its replica until the
+//     database has the content.
+//   - While a region that may have the content is unreachable, pages end before it, searches can be incomplete, and a
+//     former home keeps its replica. Attempts can be up to 30 minutes apart (older_pauses.go).
+//   - A newer dump brings the content back, even after a move, unless it was deleted or erased meanwhile. A region that
+//     received the event without content finds it in search only after its index is rebuilt.
+//   - Export targets get a lost event in its place. Search and archives skip it.
+//   - A region without a database can't store content later. So its backfills, and moves to it, wait for a newer dump
+//     or for the loss to be accepted. A link that is catching up doesn't wait, because new messages are behind it. What
+//     it copies without content is read from other regions each time. So a former home keeps that conversation, which
+//     rehome warns of, and remove-region fails while the departing region has the only copy.
+//
 // # Left to others
 //
 // The log decides about conversations. Callers check who may read them.
@@ -56,6 +96,18 @@
 //   - In the events table, the bits of ts above the low 42 are the epoch, which is usually 0. In the speed table, the
 //     column "what" is "delivery", its parts "commit" and "hand", the requests "connect" and "send", the clients'
 //     "wait", or a region's "probe" of the source. A key rotation keeps one connection busy for a third of the time.
+//   - A node connects and prepares its statements when it starts, so a read of a distant database takes one or two
+//     round trips. Connections are replaced after about 5 minutes, unless the URL has pool_max_conn_lifetime. The check
+//     for locks uses a connection outside the pool.
+//   - Writes resume within a minute after connections go silent, a failover makes the server read-only, or a node dies
+//     inside a transaction. Backlog says what a shard waits for after 10 s without progress.
+//   - Each attempt of a blocked schema change delays the table's reads and writes by about a second, and attempts slow
+//     down to about two a minute. Adding a region doesn't wait for a dump.
+//   - On PostgreSQL, any query of a partition's rows in the table "written" counts as a sign of a running region
+//     (partition.reads). It restarts the 30 s for which another log waits before it takes the partition over.
+//   - A copy of a database has the same ID. A node whose copy is behind the log reports old messages as unavailable
+//     instead of lost, but a leader takes the copy for a restored dump, and writes to it.
+//   - The command adopt-database counts missing events for up to 20 s, and then reports a minimum.
 //
 // # Ownership
 //
