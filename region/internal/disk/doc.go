@@ -14,6 +14,12 @@
 //   - Check detects a full disk at startup, before any file is opened.
 //   - A disk that becomes full is logged once, and so is its recovery.
 //
+// # Measuring speed
+//
+// Once a second, Measure writes the file "probe", and times that write and the log's pending writes (speed.go). A disk
+// becomes slow when the last 30 rounds, without the longest, average 100 ms, and stays slow until they average under 50
+// ms.
+//
 // # Left to others
 //
 // The package does not decide who leads. It does not repeat a failed fsync, because the data may be lost by then.

@@ -18,7 +18,8 @@
 // # Left to others
 //
 //   - Damage to the newest entries looks like a torn write if the watermark is behind (watermark.go) and no intact
-//     commit follows. The log then ends before them.
+//     commit follows. The log then ends before them. The watermark isn't synced, so it can be about 30 s behind after a
+//     power failure. Releases without it don't update it, and a missing or damaged watermark is ignored.
 //   - An fsync of a file must also make its name durable, as on ext4, xfs and btrfs.
 //   - Nobody may use a log while it is closed: an append could block forever. Nobody may open it twice.
 //   - After a failed write, raft-wal refuses appends until the log is reopened. OpenReopening does that.
