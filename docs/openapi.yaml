@@ -59,7 +59,7 @@ paths:
               properties:
                 kind: { type: string, enum: [room, dm, group], default: room }
                 # BEGIN generated: properties of create without kind key
-                name: { type: string, maxLength: 256 }
+                name: { type: string, maxLength: 256, description: 'A name can''t consist only of invisible characters.' }
                 members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'The other members. The sender is always added.' }
                 zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Permanently pins the room to one of the `zones` in `welcome`. A standby outside the zone does not list the room, and responds to requests for it with `unavailable`.' }
                 public: { type: boolean, description: 'Everyone can find and join the room.' }
@@ -126,7 +126,7 @@ paths:
               minProperties: 1
               properties:
                 # BEGIN generated: properties of configure without conv
-                public: { type: boolean, description: 'Everyone can find and join the room.' }
+                public: { type: boolean, description: 'Everyone can find and join the room. Public rooms that aren''t archived need distinct names, ignoring case, accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are checked, and up to 50,000 public rooms per shard, so duplicates are possible.' }
                 announcement: { type: boolean, description: 'Only owners can post.' }
                 archived: { type: boolean, description: 'The room is read-only.' }
                 # END generated
@@ -201,15 +201,15 @@ paths:
         # BEGIN generated: parameters of history without conv
         - { name: before, in: query, description: 'Page backward from this event. Without `before` and `after`, the page ends at the newest event.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: after, in: query, description: 'Page forward from this cursor. An empty cursor starts at the oldest event.', schema: { $ref: '#/components/schemas/cursor' } }
-        - { name: thread, in: query, description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.', schema: { $ref: '#/components/schemas/eventId' } }
-        - { name: message, in: query, description: 'Return only this message, with its latest text. The page is empty if it was deleted.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: thread, in: query, description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older replies are unavailable, paging backward still returns the recent ones.', schema: { $ref: '#/components/schemas/eventId' } }
+        - { name: message, in: query, description: 'Return only this message, with its latest text. The page is empty if it was deleted. If the message can''t be read right now, the request fails with `unavailable`.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: limit, in: query, schema: { $ref: '#/components/schemas/limit' } }
-        - { name: current, in: query, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`.', schema: { type: boolean } }
+        - { name: current, in: query, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content.', schema: { type: boolean } }
         - { name: room_only, in: query, description: 'With `current`, leave out the replies that stay in their threads.', schema: { type: boolean } }
         - { name: since, in: query, description: 'With `current`, page forward from this event, which isn''t included.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: around, in: query, description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.', schema: { $ref: '#/components/schemas/eventId' } }
         - { name: reactions, in: query, description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.', schema: { $ref: '#/components/schemas/eventId' } }
-        - { name: local_only, in: query, description: 'Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.', schema: { type: boolean } }
+        - { name: local_only, in: query, description: 'Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.', schema: { type: boolean } }
         - { name: totals_only, in: query, description: 'With `reactions`, return the message''s `reaction_totals` instead of events. Earlier servers ignore this field.', schema: { type: boolean } }
         # END generated
       responses:
@@ -441,8 +441,8 @@ paths:
               type: object
               properties:
                 # BEGIN generated: properties of thread without conv root
-                follow: { type: boolean, description: 'Whether the user follows the thread. Omit it to keep the setting.' }
-                upto: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread.' }
+                follow: { type: boolean, description: 'Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with nothing unread. Wait for the response before you change the setting back.' }
+                upto: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread. A mention in the room that this cursor covers no longer counts in `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their read mark.' }
                 # END generated
             example: { follow: true }
       responses:
@@ -703,7 +703,7 @@ paths:
               type: object
               properties:
                 # BEGIN generated: properties of invite without conv
-                uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: 'The maximum number of users who can join.' }
+                uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: 'The maximum number of users who can join, across all regions.' }
                 expires: { $ref: '#/components/schemas/ms', description: 'When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now.' }
                 # END generated
       responses:
@@ -825,7 +825,7 @@ paths:
               type: object
               properties:
                 # BEGIN generated: properties of profile
-                name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it.' }
+                name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it. A name can''t consist only of invisible characters.' }
                 picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048 pixels per side, and a JPEG up to 64 scans.' }
                 status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status.' }
                 status_until: { type: integer, minimum: 0, maximum: 9007199254740991, format: int64, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead.' }
@@ -856,7 +856,7 @@ paths:
         # BEGIN generated: parameters of find
         - { name: text, in: query, required: true, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.', schema: { type: string, maxLength: 128 } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 50, default: 50 } }
-        - { name: conv, in: query, description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`.', schema: { $ref: '#/components/schemas/conv' } }
+        - { name: conv, in: query, description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. The user''s own region answers, so this works while other regions are unreachable. The sender must be a member, and can''t be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.', schema: { $ref: '#/components/schemas/conv' } }
         # END generated
       responses:
         '200': { description: The matching profiles, content: { application/json: { schema: { $ref: '#/components/schemas/server.profiles' } } } }
@@ -2399,7 +2399,7 @@ components:
     limit: { type: integer, minimum: 1, maximum: 200, default: 50 }
     conv: { type: string, pattern: '^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$', description: 'A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`.' }
     user: { type: string, pattern: '^[A-Za-z0-9._:@-]{1,64}$' }
-    typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name. A service must use the exact case.' }
+    typedName: { type: string, minLength: 1, maxLength: 128, description: 'A username in any case or, with `display_names`, a display name. A service must use the exact case. Only users whom `find` can return match by display name. Other users match by their username as typed, in lowercase, or in any case if only one user has that spelling. An ambiguous name is a `bad_request`.' }
     typedNames: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'At most 20 of the names in a request can be something other than an exact username.' }
     displayNames: { type: boolean, default: false, description: 'A person has typed the names, so they may be display names too.' }
     users: { type: array, minItems: 1, maxItems: 200, items: { $ref: '#/components/schemas/user' } }
@@ -2415,7 +2415,7 @@ components:
     invitationToken: { type: string, maxLength: 128 }
     text: { type: string, maxLength: 16384 }
     data: { type: string, maxLength: 87384, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', contentEncoding: base64, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
-    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.' }
+    mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read.' }
     inThread: { type: boolean, description: 'The reply stays in its thread. The room doesn''t show it.' }
     counter: { type: integer, minimum: 0, maximum: 65535, description: 'Orders events within the same millisecond.' }
     epoch: { type: integer, minimum: 0, maximum: 2047, description: 'Takes precedence over `ts` when sorting. Defaults to 0. A new epoch begins after events whose timestamps are far in the future.' }
@@ -2456,6 +2456,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
     client.blocks:
       type: object
+      description: 'Unlike `list`, it also covers the direct conversations that the user has hidden.'
       required: [t, id]
       properties:
         t: { const: blocks }
@@ -2501,7 +2502,7 @@ components:
         payload: { type: string, minLength: 1, maxLength: 32768, description: 'The server neither reads nor stores it. A signal that waits 3 s for a link between regions is dropped.' }
     client.call:
       type: object
-      description: 'A repeated report gets `ok`. Calls are exported, retained and erased like messages, but cannot be edited or found by search.'
+      description: 'The events have the keys `call/ID/start`, `call/ID/answer` and `call/ID/end`, and only the first report for each key is recorded. A repeated report gets `ok`. A missed call counts as unread. Blocks and deactivation apply as they do to messages, and bots can''t take part. Calls are exported, retained and erased like messages, but cannot be edited or found by search.'
       required: [t, id, conv, call, state]
       properties:
         t: { const: call }
@@ -2525,7 +2526,7 @@ components:
         t: { const: create }
         id: { $ref: '#/components/schemas/id' }
         kind: { type: string, enum: [dm, room, group], description: 'A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key.' }
-        name: { type: string, maxLength: 256 }
+        name: { type: string, maxLength: 256, description: 'A name can''t consist only of invisible characters.' }
         members: { type: array, maxItems: 200, items: { $ref: '#/components/schemas/typedName' }, description: 'The other members. The sender is always added.' }
         key: { $ref: '#/components/schemas/key', description: 'Makes the request idempotent for the same user and `zone`. Reusing the key of a room that everyone has left is `forbidden`.' }
         zone: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}$', description: 'Permanently pins the room to one of the `zones` in `welcome`. A standby outside the zone does not list the room, and responds to requests for it with `unavailable`.' }
@@ -2576,6 +2577,7 @@ components:
         file: { $ref: '#/components/schemas/fileId' }
     client.history:
       type: object
+      description: 'A page holds at most 256 KiB besides its `authors`, unless a single message and its edit are larger. During an outage, a page that already has events waits 1 s for the database, or 2 s for another region, and then ends early. A page without events waits up to 10 s. A session processes 8 reads at a time, and its messages wait only if more than 32 reads are unanswered.'
       required: [t, id, conv]
       properties:
         t: { const: history }
@@ -2584,14 +2586,14 @@ components:
         before: { $ref: '#/components/schemas/eventId', description: 'Page backward from this event. Without `before` and `after`, the page ends at the newest event.' }
         after: { $ref: '#/components/schemas/cursor', description: 'Page forward from this cursor. An empty cursor starts at the oldest event.' }
         limit: { $ref: '#/components/schemas/limit' }
-        thread: { $ref: '#/components/schemas/eventId', description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains.' }
-        message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted.' }
-        current: { type: boolean, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`.' }
+        thread: { $ref: '#/components/schemas/eventId', description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older replies are unavailable, paging backward still returns the recent ones.' }
+        message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted. If the message can''t be read right now, the request fails with `unavailable`.' }
+        current: { type: boolean, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content.' }
         room_only: { type: boolean, description: 'With `current`, leave out the replies that stay in their threads.' }
         since: { $ref: '#/components/schemas/eventId', description: 'With `current`, page forward from this event, which isn''t included.' }
         around: { $ref: '#/components/schemas/eventId', description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.' }
         reactions: { $ref: '#/components/schemas/eventId', description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.' }
-        local_only: { type: boolean, description: 'Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.' }
+        local_only: { type: boolean, description: 'Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.' }
         totals_only: { type: boolean, description: 'With `reactions`, return the message''s `reaction_totals` instead of events. Earlier servers ignore this field.' }
     client.invite:
       type: object
@@ -2600,7 +2602,7 @@ components:
         t: { const: invite }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
-        uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: 'The maximum number of users who can join.' }
+        uses: { type: integer, minimum: 1, maximum: 100000, default: 100, description: 'The maximum number of users who can join, across all regions.' }
         expires: { $ref: '#/components/schemas/ms', description: 'When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now.' }
     client.invitations:
       type: object
@@ -2612,7 +2614,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
     client.uninvite:
       type: object
-      description: 'Owners can revoke any invitation to the room, and other members their own.'
+      description: 'Owners can revoke any invitation to the room, and other members their own. Fails with `unavailable` while the home region of the invitation''s creator is unreachable.'
       required: [t, id, conv, token]
       properties:
         t: { const: uninvite }
@@ -2621,7 +2623,7 @@ components:
         token: { $ref: '#/components/schemas/invitationToken' }
     client.join:
       type: object
-      description: 'The response arrives once the user''s own region has the room. Each node admits about 2,500 users per second by one invitation.'
+      description: 'The response arrives once the user''s own region has the room. It is `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the invitation''s creator, which counts the uses, is unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.'
       required: [t, id, invitation]
       properties:
         t: { const: join }
@@ -2629,6 +2631,7 @@ components:
         invitation: { $ref: '#/components/schemas/invitationToken', description: 'The invitation token.' }
     client.send:
       type: object
+      description: 'A member who can''t post, because of a room''s settings or a block, can''t use other events as messages. Their deletion is `forbidden` if it has `text`, `data` or `mentions`, or if its target is already deleted. A retry with the same `key` still succeeds. Their reaction is `forbidden` if it has `data`, `mentions`, or over 64 bytes of `text`. An encrypted room allows `data`. During an outage, editing or deleting a message that the region is still copying fails with `unavailable`.'
       required: [t, id, conv, key]
       properties:
         t: { const: send }
@@ -2646,7 +2649,7 @@ components:
         forward: { $ref: '#/components/schemas/original' }
     client.report:
       type: object
-      description: 'Repeating a report has no effect while it is open.'
+      description: 'Repeating a report has no effect while it is open. Any member except a bot can report someone else''s message, even in a direct conversation.'
       required: [t, id, conv, ref, reason]
       properties:
         t: { const: report }
@@ -2738,6 +2741,7 @@ components:
         users: { $ref: '#/components/schemas/users' }
     client.typing:
       type: object
+      description: 'Relayed at most once a second, in conversations of up to 100 members. A busy node holds it for up to 250 ms, and drops it if the user sends their message meanwhile.'
       required: [t, conv]
       properties:
         t: { const: typing }
@@ -2748,7 +2752,7 @@ components:
       properties:
         t: { const: profile }
         id: { $ref: '#/components/schemas/id' }
-        name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it.' }
+        name: { type: string, maxLength: 128, description: 'The display name. Omit it to keep the current name, or send an empty string to remove it. A name can''t consist only of invisible characters.' }
         picture: { type: string, maxLength: 32768, description: 'A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048 pixels per side, and a JPEG up to 64 scans.' }
         status: { type: string, maxLength: 400, description: 'One line of text. An empty string removes the status.' }
         status_until: { type: integer, minimum: 0, maximum: 9007199254740991, format: int64, description: 'With `status`, when it expires, in Unix milliseconds. At most 10 years ahead.' }
@@ -2770,7 +2774,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         text: { type: string, maxLength: 128, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.' }
         limit: { type: integer, minimum: 1, maximum: 50, default: 50 }
-        conv: { $ref: '#/components/schemas/conv', description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`.' }
+        conv: { $ref: '#/components/schemas/conv', description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. The user''s own region answers, so this works while other regions are unreachable. The sender must be a member, and can''t be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.' }
     client.push:
       type: object
       required: [t, id, subscription]
@@ -2792,7 +2796,7 @@ components:
       properties:
         t: { const: mark }
         conv: { $ref: '#/components/schemas/conv' }
-        upto: { $ref: '#/components/schemas/cursor', description: 'The read mark only moves forward, and never past the events that exist.' }
+        upto: { $ref: '#/components/schemas/cursor', description: 'The read mark only moves forward, and never past the events that the user''s region has. During a failover or a recovery, the region may lack events that the client has.' }
         room_only: { $ref: '#/components/schemas/roomOnly', description: 'Replies that stay in their thread remain unread. A client that hides them from the room must set it.' }
     client.room_bots:
       type: object
@@ -2812,6 +2816,7 @@ components:
         user: { $ref: '#/components/schemas/user', description: 'The bot''s username.' }
     client.rooms:
       type: object
+      description: 'Omits rooms whose zone excludes the user''s region. Also omits rooms that exist only in an unreachable region, and empty rooms that once had a member in such a region, which may know of later changes.'
       required: [t, id]
       properties:
         t: { const: rooms }
@@ -2821,6 +2826,7 @@ components:
         limit: { $ref: '#/components/schemas/limit' }
     client.join_room:
       type: object
+      description: 'Anyone can join an archived room to read it. Joining a room that `rooms` omits because of an unreachable region fails with `unavailable`. As with `join`, the response is also `unavailable` if the join has succeeded, but the room can''t be announced within a minute.'
       required: [t, id, conv]
       properties:
         t: { const: join_room }
@@ -2834,7 +2840,7 @@ components:
         t: { const: configure }
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
-        public: { type: boolean, description: 'Everyone can find and join the room.' }
+        public: { type: boolean, description: 'Everyone can find and join the room. Public rooms that aren''t archived need distinct names, ignoring case, accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are checked, and up to 50,000 public rooms per shard, so duplicates are possible.' }
         announcement: { type: boolean, description: 'Only owners can post.' }
         archived: { type: boolean, description: 'The room is read-only.' }
     client.delete_room:
@@ -2855,6 +2861,7 @@ components:
         limit: { $ref: '#/components/schemas/limit' }
     client.add:
       type: object
+      description: 'Adding a user who has never signed in fails with `not_found`. Adding a deactivated user, or a user outside the zone that the room is pinned to, is `forbidden`.'
       required: [t, id, conv, users]
       properties:
         t: { const: add }
@@ -2864,7 +2871,7 @@ components:
         display_names: { $ref: '#/components/schemas/displayNames' }
     client.remove:
       type: object
-      description: 'Name yourself to leave a room, which is idempotent, or to hide a direct conversation.'
+      description: 'Name yourself to leave a room, which is idempotent, or to hide a direct conversation. If only bots own a room, any person in it can remove a bot. When its last member leaves, a private room closes. A public room stays open, and the next user to join becomes its owner.'
       required: [t, id, conv, users]
       properties:
         t: { const: remove }
@@ -2873,6 +2880,7 @@ components:
         users: { $ref: '#/components/schemas/users' }
     client.role:
       type: object
+      description: 'The last owner can''t step down. If that owner leaves or is deactivated, the person who has been in the room longest takes over, unless they are deactivated or joined after the room was archived. A `role` event announces the new owner. If two owners leave at the same time in different regions, only `members` shows the change.'
       required: [t, id, conv, users, role]
       properties:
         t: { const: role }
@@ -2898,7 +2906,7 @@ components:
         topic: { type: string, maxLength: 1024, description: 'An empty string removes the topic.' }
     client.search:
       type: object
-      description: 'Fails with `unsupported` if search is disabled, and with `unavailable` if the index is unusable.'
+      description: 'Ignores case and accents, and needs no spaces in Chinese, Japanese, Korean and Thai. Reflects new and deleted messages within a second. Fails with `unsupported` if search is disabled, and with `unavailable` if the index is unusable.'
       required: [t, id, query]
       properties:
         t: { const: search }
@@ -2960,11 +2968,11 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         root: { $ref: '#/components/schemas/eventId', description: 'Any event in the thread.' }
-        follow: { type: boolean, description: 'Whether the user follows the thread. Omit it to keep the setting.' }
-        upto: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread.' }
+        follow: { type: boolean, description: 'Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with nothing unread. Wait for the response before you change the setting back.' }
+        upto: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread. A mention in the room that this cursor covers no longer counts in `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their read mark.' }
     client.threads:
       type: object
-      description: 'Lists the threads by their latest reply, and up to 2,000 from each shard.'
+      description: 'Lists the threads by their latest reply, and up to 2,000 from each shard. If a thread''s latest reply is from before the user''s region had the conversation, the thread sorts by the time at which the region got the conversation.'
       required: [t, id]
       properties:
         t: { const: threads }
@@ -3043,7 +3051,7 @@ components:
         members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'Only for a direct conversation or group.' }
         member_count: { $ref: '#/components/schemas/count' }
         head: { $ref: '#/components/schemas/cursor', description: 'Live events continue after this cursor.' }
-        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read.' }
+        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read. For a new member, all earlier events count as read.' }
         retention_days: { type: integer, minimum: 1, format: int64, description: 'For how many days messages are kept. Absent for forever.' }
         expired_before: { type: integer, format: int64, description: 'Unix milliseconds. Earlier messages have expired: hide them, and delete cached copies. The announcement of a new conversation has neither this field nor `retention_days`.' }
         last: { $ref: '#/components/schemas/server.event', description: 'The latest event, for a list of conversations, with the text and data of its latest edit. A call appears as a `message` with a text such as "Missed voice call", but keeps its `kind` in an encrypted conversation.' }
@@ -3053,7 +3061,7 @@ components:
         unread: { $ref: '#/components/schemas/unread' }
         group: { type: boolean, description: 'It is the direct conversation of its three to nine `members`, although its `kind` is `room`. Its `name` is empty, so derive a title from the members.' }
         last_message: { $ref: '#/components/schemas/server.event', description: 'The latest message that isn''t deleted and doesn''t stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.' }
-        hidden_upto: { $ref: '#/components/schemas/cursor', description: 'The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.' }
+        hidden_upto: { $ref: '#/components/schemas/cursor', description: 'The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. Any message or call that this cursor doesn''t cover brings it back, even a late one that sorts earlier.' }
     server.conversations:
       type: object
       required: [t, conversations, more]
@@ -3084,7 +3092,7 @@ components:
         code: { $ref: '#/components/schemas/code' }
         message: { type: string }
         retry_ms: { $ref: '#/components/schemas/ms', description: 'How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client''s turn among those that are reconnecting.' }
-        reason: { type: string, description: 'With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn''t responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values.' }
+        reason: { type: string, description: 'With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn''t responding. `name` means that it has a name that only an unreachable region could confirm, and `message` has that name in double quotes. Ignore other values.' }
         text_id: { type: string, description: 'Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the ID is missing or unknown.' }
         text_args: { type: object, propertyNames: { type: string }, additionalProperties: { type: string }, description: 'The values of the placeholders in the sentence that `text_id` identifies, by name.' }
     server.page:
@@ -3099,11 +3107,11 @@ components:
         current: { type: boolean, description: 'The page has messages in their current state, as `history` requested.' }
         newer: { type: boolean, description: 'With `around`, there are messages after the page. `more` is about those before it.' }
         more_reactions: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The messages that have older reactions than those in the page. Request them with `reactions`.' }
-        authors: { type: array, items: { $ref: '#/components/schemas/author' }, description: 'In a participant''s `history`, up to 200 of the users in the events'' `from`, including former members. A user whose profile can''t be read right now is left out.' }
+        authors: { type: array, items: { $ref: '#/components/schemas/author' }, description: 'In a participant''s `history`, up to 200 of the users in the events'' `from`, including former members. A user whose profile can''t be read right now is left out. Keep the name that you have for that user. A deactivated user keeps their name.' }
         older_unavailable: { type: boolean, description: 'The messages before this page can''t be read right now, because another region or the database isn''t responding. `more` is true, so request them again later.' }
         newer_unavailable: { type: boolean, description: 'Like `older_unavailable`, for the messages after a forward page or a page with `around`. The newest page may still be available.' }
         skipped: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'With `skip_unavailable` in `pins`, the pinned messages that can''t be read right now.' }
-        reaction_totals: { type: array, items: { $ref: '#/components/schemas/reactionTotals' }, description: 'The totals of the messages in `more_reactions`, except in encrypted conversations. A message that can''t be counted promptly is left out. Request its totals with `totals_only`.' }
+        reaction_totals: { type: array, items: { $ref: '#/components/schemas/reactionTotals' }, description: 'The totals of the messages in `more_reactions`, except in encrypted conversations. Totals that take too long to count or don''t fit are left out. Request them with `totals_only`. A message with over 20,000 reactions has no totals.' }
     server.gap:
       type: object
       required: [t, conv, head]
@@ -3156,7 +3164,7 @@ components:
         epoch: { $ref: '#/components/schemas/epoch' }
         from: { $ref: '#/components/schemas/user', description: '`@admin` for the action of an administrator, and `-` in a `lost` event.' }
         key: { $ref: '#/components/schemas/key' }
-        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more.' }
+        kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an event whose content a restored database lacks. In a forward page, it also fills the `seq` of an event that was lost with a region''s commit log.' }
         text: { $ref: '#/components/schemas/text' }
         data: { $ref: '#/components/schemas/data', description: 'Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5.' }
         ref: { $ref: '#/components/schemas/eventId' }
@@ -3193,6 +3201,7 @@ components:
         unread_from: { type: array, items: { $ref: '#/components/schemas/bookmark' }, description: 'The first unread message of each conversation that was marked as unread from a message.' }
     server.presence:
       type: object
+      description: 'A user is `away` when the latest `ping` from each of their clients has `away`. Changes to `away` and `offline` are delayed by 5 s to hide reconnects.'
       required: [t, user, status, since]
       properties:
         t: { const: presence }
@@ -3234,7 +3243,7 @@ components:
         members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'With `conv`, the home region and role of each user, in the same order.' }
     server.mark:
       type: object
-      description: 'Other members'' marks are sent only when they change: at most 7 times in the minute after an event, and then once a minute.'
+      description: 'The user''s own devices receive a mark within about 0.5 s, or 1 s in a room if their node is busy. Other members receive it in conversations of up to 100 members, and only when it changes: at most 7 times in the minute after an event, and then once a minute.'
       required: [t, conv, from, upto]
       properties:
         t: { const: mark }
@@ -3260,7 +3269,7 @@ components:
         conv: { $ref: '#/components/schemas/conv' }
         members: { type: array, items: { $ref: '#/components/schemas/member' } }
         more: { type: boolean }
-        marks: { type: array, items: { $ref: '#/components/schemas/memberMark' }, description: 'How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing since they joined is left out.' }
+        marks: { type: array, items: { $ref: '#/components/schemas/memberMark' }, description: 'How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing since they joined is left out. A blocked direct conversation has no read receipts.' }
     server.found:
       type: object
       required: [t, results, more]
@@ -3356,14 +3365,14 @@ components:
         first: { $ref: '#/components/schemas/preview', description: 'The root. Omitted in pages, and if the region doesn''t have it.' }
         last_reply: { $ref: '#/components/schemas/preview' }
         following: { type: boolean }
-        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread.' }
-        unread: { $ref: '#/components/schemas/count', description: 'The unread replies, if the user follows the thread.' }
+        read: { $ref: '#/components/schemas/cursor', description: 'How far the user has read the thread. When a reply adds someone to a thread, this cursor starts from where they have read the room.' }
+        unread: { $ref: '#/components/schemas/count', description: 'The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without `in_thread` is also read once the room''s read mark covers it.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The unread replies whose latest text names the user.' }
         more: { type: boolean, description: 'There are more unread replies. At most 100 are counted.' }
         unread_in_thread: { $ref: '#/components/schemas/count', description: 'The part of `unread` that isn''t also in the room. Earlier servers leave it out.' }
         unread_in_room: { $ref: '#/components/schemas/count', description: 'The rest of `unread`. Earlier servers leave it out too.' }
         mentions_in_thread: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that isn''t also in the room.' }
-        incomplete: { type: boolean, description: '`replies` and `participants` may leave out old replies, which only another region has.' }
+        incomplete: { type: boolean, description: '`replies` and `participants` may leave out old replies, which only another region has. If that region doesn''t respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies.' }
     server.threads:
       type: object
       required: [t, threads]
@@ -3389,7 +3398,7 @@ components:
         ts: { type: integer, minimum: 0, format: int64, description: 'The time of the event, or of the edit that added the mention, in Unix milliseconds.' }
         event: { $ref: '#/components/schemas/server.event', description: 'The message, including any edits, or the reaction.' }
         parent: { $ref: '#/components/schemas/server.event', description: 'The message that was reacted to, or the first message of the thread. Omitted if that first message is deleted or stored in another region.' }
-        unread: { type: integer, minimum: 1, format: int64, description: 'The number of unread replies, or 1 for an unread mention or reaction.' }
+        unread: { type: integer, minimum: 1, format: int64, description: 'The number of unread replies, or 1 for an unread mention or reaction. If the user has no mark in a thread, the room''s read mark decides whether a mention in that thread is read.' }
     dmSettings:
       type: object
       description: 'The user''s own settings for a direct conversation. Included once the user has hidden or blocked the conversation. The other user is not told.'
@@ -3411,7 +3420,7 @@ components:
       properties:
         messages: { $ref: '#/components/schemas/count', description: 'Deleted messages are not counted.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The number of unread messages that mention the user or the room. Edits do not change it.' }
-        more: { type: boolean, description: 'There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.' }
+        more: { type: boolean, description: 'There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. The conversations of a `welcome` or a list also share a limit, so `info` may count more.' }
         upto: { $ref: '#/components/schemas/cursor', description: 'The count ends at this cursor instead of at `head`.' }
         in_threads: { $ref: '#/components/schemas/count', description: 'The part of `messages` that stays in threads.' }
         mentions_in_threads: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that stays in threads.' }
@@ -3478,7 +3487,7 @@ components:
         more: { type: boolean, description: 'Some reactions are left out, because there are too many or their text exceeds 64 bytes.' }
     reactionCount:
       type: object
-      description: 'The number of people who have reacted with one text.'
+      description: 'The number of people who have reacted with one text. Each person counts once.'
       required: [text, count]
       properties:
         text: { type: string, description: 'The reaction, without the variation selectors U+FE0E and U+FE0F.' }
@@ -3486,13 +3495,13 @@ components:
         mine: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'Up to 10 of the user''s own events with this reaction. Delete them to remove it.' }
     effect:
       type: object
-      description: 'Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.'
+      description: 'Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client can apply it. Without it, a concurrent change may prevail: request `info` and `members`. Replayed events and undo events never have an effect. Of the events from other regions, only joins and leaves can have one.'
       properties:
         member_count: { $ref: '#/components/schemas/count', description: 'The number of members after a join or leave.' }
         joined: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'The users of a join.' }
     original:
       type: object
-      description: 'The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.'
+      description: 'The message to forward. The request must repeat its latest text and all its files, and cannot have `data`. If the content differs, the request fails with `not_found`. Forwarding a message out of the zone that its room is pinned to is `forbidden`.'
       required: [conv, ref]
       properties:
         conv: { $ref: '#/components/schemas/conv' }

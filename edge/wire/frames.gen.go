@@ -294,7 +294,8 @@ type ActivityItem struct {
 	// The message that was reacted to, or the first message of the thread. Omitted if that first message is deleted or
 	// stored in another region.
 	Parent *event.Event
-	// The number of unread replies, or 1 for an unread mention or reaction.
+	// The number of unread replies, or 1 for an unread mention or reaction. If the user has no mark in a thread, the
+	// room's read mark decides whether a mention in that thread is read.
 	Unread int
 }
 
@@ -375,6 +376,8 @@ func (f *Unblock) decode(r reader) *Error {
 }
 
 // ListBlocks requests the users whom this user has blocked.
+//
+// Unlike `list`, it also covers the direct conversations that the user has hidden.
 type ListBlocks struct {
 	ID uint64
 }
@@ -705,8 +708,10 @@ func (f *Signal) decode(r reader) *Error {
 
 // ReportCall records the start or the end of a call in its conversation. The first report of each counts.
 //
-// A repeated report gets `ok`. Calls are exported, retained and erased like messages, but cannot be edited or found
-// by search.
+// The events have the keys `call/ID/start`, `call/ID/answer` and `call/ID/end`, and only the first report for each
+// key is recorded. A repeated report gets `ok`. A missed call counts as unread. Blocks and deactivation apply as
+// they do to messages, and bots can't take part. Calls are exported, retained and erased like messages, but cannot
+// be edited or found by search.
 type ReportCall struct {
 	ID   uint64
 	Conv event.Conv
@@ -886,6 +891,7 @@ type Create struct {
 	// A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key. One of "dm",
 	// "room" or "group".
 	Kind string
+	// A name can't consist only of invisible characters.
 	Name string
 	// The other members. The sender is always added. Decoding removes duplicates.
 	Members []string
@@ -1040,7 +1046,7 @@ type Conversation struct {
 	MemberCount int
 	// Live events continue after this cursor.
 	Head event.Cursor
-	// How far the user has read.
+	// How far the user has read. For a new member, all earlier events count as read.
 	Read event.Cursor
 	// The latest event, for a list of conversations, with the text and data of its latest edit. A call appears as a
 	// `message` with a text such as "Missed voice call", but keeps its `kind` in an encrypted conversation.
@@ -1076,7 +1082,8 @@ type Conversation struct {
 	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
 	// LatestMessage covers that case.
 	LastMessage *event.Event
-	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
+	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. Any
+	// message or call that this cursor doesn't cover brings it back, even a late one that sorts earlier.
 	HiddenUpto event.Cursor
 }
 
@@ -1223,7 +1230,8 @@ type Unread struct {
 	Messages int
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions int
-	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
+	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. The conversations
+	// of a `welcome` or a list also share a limit, so `info` may count more.
 	More bool
 	// The count ends at this cursor instead of at `head`.
 	Upto event.Cursor
@@ -1536,7 +1544,7 @@ type Error struct {
 	RetryMS int64
 	// With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means
 	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
-	// that only an unreachable region could confirm. Ignore other values.
+	// that only an unreachable region could confirm, and `message` has that name in double quotes. Ignore other values.
 	Reason string
 	// Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the
 	// ID is missing or unknown.
@@ -1648,6 +1656,11 @@ func (r *reader) file() (f event.File) {
 }
 
 // History requests a page of events.
+//
+// A page holds at most 256 KiB besides its `authors`, unless a single message and its edit are larger. During an
+// outage, a page that already has events waits 1 s for the database, or 2 s for another region, and then ends
+// early. A page without events waits up to 10 s. A session processes 8 reads at a time, and its messages wait only
+// if more than 32 reads are unanswered.
 type History struct {
 	ID   uint64
 	Conv event.Conv
@@ -1657,14 +1670,17 @@ type History struct {
 	After event.Cursor
 	// Onward means that After is present. An empty cursor starts at the oldest event.
 	Onward bool
-	// Return only the thread that contains this event. `dup` events are resolved to the copy that remains.
+	// Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older
+	// replies are unavailable, paging backward still returns the recent ones.
 	Thread event.ID
 	Limit  int
-	// Return only this message, with its latest text. The page is empty if it was deleted.
+	// Return only this message, with its latest text. The page is empty if it was deleted. If the message can't be read
+	// right now, the request fails with `unavailable`.
 	Message event.ID
 	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
 	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
-	// page lacks `current`.
+	// page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless
+	// it still has replies or has only just been deleted. It then has no content.
 	Current bool
 	// With `current`, leave out the replies that stay in their threads.
 	RoomOnly bool
@@ -1674,7 +1690,8 @@ type History struct {
 	Around event.ID
 	// With `current`, return only the standing reactions to this message. Page backward with `before`.
 	Reactions event.ID
-	// Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing
+	// Page backward through only what this region can read by itself. During an outage, this is the only way to reach a
+	// message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing
 	// about the messages that are left out. Earlier servers ignore this field.
 	LocalOnly bool
 	// With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field.
@@ -1769,7 +1786,8 @@ type Page struct {
 	// The messages that have older reactions than those in the page. Request them with `reactions`.
 	MoreReactions []event.ID
 	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
-	// whose profile can't be read right now is left out.
+	// whose profile can't be read right now is left out. Keep the name that you have for that user. A deactivated user
+	// keeps their name.
 	Authors []Author
 	// The messages before this page can't be read right now, because another region or the database isn't responding.
 	// `more` is true, so request them again later.
@@ -1779,8 +1797,9 @@ type Page struct {
 	NewerUnavailable bool
 	// With `skip_unavailable` in `pins`, the pinned messages that can't be read right now.
 	Skipped []event.ID
-	// The totals of the messages in `more_reactions`, except in encrypted conversations. A message that can't be
-	// counted promptly is left out. Request its totals with `totals_only`.
+	// The totals of the messages in `more_reactions`, except in encrypted conversations. Totals that take too long to
+	// count or don't fit are left out. Request them with `totals_only`. A message with over 20,000 reactions has no
+	// totals.
 	ReactionTotals []ReactionTotals
 }
 
@@ -1962,7 +1981,7 @@ func (r *reader) reactionCount() (f ReactionCount) {
 type Invite struct {
 	ID   uint64
 	Conv event.Conv
-	// The maximum number of users who can join.
+	// The maximum number of users who can join, across all regions.
 	Uses int
 	// When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now.
 	Expires int64
@@ -2024,7 +2043,8 @@ func (f *ListInvitations) decode(r reader) *Error {
 
 // Uninvite revokes an invitation.
 //
-// Owners can revoke any invitation to the room, and other members their own.
+// Owners can revoke any invitation to the room, and other members their own. Fails with `unavailable` while the
+// home region of the invitation's creator is unreachable.
 type Uninvite struct {
 	ID    uint64
 	Conv  event.Conv
@@ -2054,8 +2074,10 @@ func (f *Uninvite) decode(r reader) *Error {
 
 // Join accepts an invitation to a room.
 //
-// The response arrives once the user's own region has the room. Each node admits about 2,500 users per second by
-// one invitation.
+// The response arrives once the user's own region has the room. It is `unavailable` if that takes over a minute, if
+// the user is removed meanwhile, or while the home region of the invitation's creator, which counts the uses, is
+// unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a
+// large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.
 type Join struct {
 	ID uint64
 	// The invitation token.
@@ -2164,6 +2186,12 @@ func (f *Invitations) decode(r reader) *Error {
 }
 
 // Send sends an event to a conversation.
+//
+// A member who can't post, because of a room's settings or a block, can't use other events as messages. Their
+// deletion is `forbidden` if it has `text`, `data` or `mentions`, or if its target is already deleted. A retry with
+// the same `key` still succeeds. Their reaction is `forbidden` if it has `data`, `mentions`, or over 64 bytes of
+// `text`. An encrypted room allows `data`. During an outage, editing or deleting a message that the region is still
+// copying fails with `unavailable`.
 type Send struct {
 	ID   uint64
 	Conv event.Conv
@@ -2185,8 +2213,8 @@ type Send struct {
 	InThread bool
 	// The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the
 	// server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent
-	// them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. Decoding
-	// removes duplicates.
+	// them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit
+	// notifies nobody, and a message that was read stays read. Decoding removes duplicates.
 	Mentions []string
 	// Uploaded files to attach to the message. These are their IDs.
 	Files   []string
@@ -2410,7 +2438,8 @@ func (r *reader) effect() (f Effect) {
 }
 
 // Original is the message to forward. The request must repeat its latest text and all its files, and cannot have
-// `data`.
+// `data`. If the content differs, the request fails with `not_found`. Forwarding a message out of the zone that its
+// room is pinned to is `forbidden`.
 type Original struct {
 	Conv event.Conv
 	Ref  event.ID
@@ -2431,7 +2460,8 @@ func (r *reader) original() (f Original) {
 
 // Report reports a message to the administrators.
 //
-// Repeating a report has no effect while it is open.
+// Repeating a report has no effect while it is open. Any member except a bot can report someone else's message,
+// even in a direct conversation.
 type Report struct {
 	ID   uint64
 	Conv event.Conv
@@ -3000,6 +3030,9 @@ func (f *Unwatch) decode(r reader) *Error {
 }
 
 // Typing reports that the user is typing.
+//
+// Relayed at most once a second, in conversations of up to 100 members. A busy node holds it for up to 250 ms, and
+// drops it if the user sends their message meanwhile.
 type Typing struct {
 	Conv event.Conv
 }
@@ -3022,6 +3055,9 @@ func (f *Typing) decode(r reader) *Error {
 }
 
 // Presence is the presence of a user.
+//
+// A user is `away` when the latest `ping` from each of their clients has `away`. Changes to `away` and `offline`
+// are delayed by 5 s to hide reconnects.
 type Presence struct {
 	User string
 	// A user who was added to a conversation appears `offline` until they post in a shared one. In a direct
@@ -3087,7 +3123,8 @@ func (f *TypingNotice) decode(r reader) *Error {
 // SetProfile changes the user's own profile. Nil fields keep their value, and empty ones lose it.
 type SetProfile struct {
 	ID uint64
-	// The display name. Omit it to keep the current name, or send an empty string to remove it.
+	// The display name. Omit it to keep the current name, or send an empty string to remove it. A name can't consist
+	// only of invisible characters.
 	Name *string
 	// A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048
 	// pixels per side, and a JPEG up to 64 scans.
@@ -3191,7 +3228,9 @@ type Find struct {
 	Text  string
 	Limit int
 	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
-	// that the response has `conv`.
+	// that the response has `conv`. The user's own region answers, so this works while other regions are unreachable.
+	// The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000
+	// members, the server checks at most 1,000 matching users, whether or not they are members.
 	Conv event.Conv
 }
 
@@ -3416,7 +3455,8 @@ type PushSubscription struct {
 // Mark reports how far the user has read.
 type Mark struct {
 	Conv event.Conv
-	// The read mark only moves forward, and never past the events that exist.
+	// The read mark only moves forward, and never past the events that the user's region has. During a failover or a
+	// recovery, the region may lack events that the client has.
 	Upto event.Cursor
 	// Replies that stay in their thread remain unread. A client that hides them from the room must set it.
 	RoomOnly bool
@@ -3447,8 +3487,9 @@ func (f *Mark) decode(r reader) *Error {
 
 // MarkNotice reports how far a member has read.
 //
-// Other members' marks are sent only when they change: at most 7 times in the minute after an event, and then once
-// a minute.
+// The user's own devices receive a mark within about 0.5 s, or 1 s in a room if their node is busy. Other members
+// receive it in conversations of up to 100 members, and only when it changes: at most 7 times in the minute after
+// an event, and then once a minute.
 type MarkNotice struct {
 	Conv event.Conv
 	From string
@@ -3568,6 +3609,9 @@ func (f *RevokeBot) decode(r reader) *Error {
 }
 
 // ListRooms requests a page of the public rooms of all regions, sorted by name.
+//
+// Omits rooms whose zone excludes the user's region. Also omits rooms that exist only in an unreachable region, and
+// empty rooms that once had a member in such a region, which may know of later changes.
 type ListRooms struct {
 	ID uint64
 	// Words that must all occur in the name or topic. Case, accents and a leading `#` are ignored.
@@ -3607,6 +3651,10 @@ func (f *ListRooms) decode(r reader) *Error {
 }
 
 // JoinRoom joins a public room.
+//
+// Anyone can join an archived room to read it. Joining a room that `rooms` omits because of an unreachable region
+// fails with `unavailable`. As with `join`, the response is also `unavailable` if the join has succeeded, but the
+// room can't be announced within a minute.
 type JoinRoom struct {
 	ID   uint64
 	Conv event.Conv
@@ -3732,7 +3780,9 @@ func (r *reader) room() (f Room) {
 type Configure struct {
 	ID   uint64
 	Conv event.Conv
-	// Everyone can find and join the room.
+	// Everyone can find and join the room. Public rooms that aren't archived need distinct names, ignoring case,
+	// accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are checked,
+	// and up to 50,000 public rooms per shard, so duplicates are possible.
 	Public *bool
 	// Only owners can post.
 	Announcement *bool
@@ -3840,6 +3890,9 @@ func (f *Members) decode(r reader) *Error {
 }
 
 // Add adds users to a room.
+//
+// Adding a user who has never signed in fails with `not_found`. Adding a deactivated user, or a user outside the
+// zone that the room is pinned to, is `forbidden`.
 type Add struct {
 	ID   uint64
 	Conv event.Conv
@@ -3877,7 +3930,9 @@ func (f *Add) decode(r reader) *Error {
 
 // Remove removes users from a room.
 //
-// Name yourself to leave a room, which is idempotent, or to hide a direct conversation.
+// Name yourself to leave a room, which is idempotent, or to hide a direct conversation. If only bots own a room,
+// any person in it can remove a bot. When its last member leaves, a private room closes. A public room stays open,
+// and the next user to join becomes its owner.
 type Remove struct {
 	ID   uint64
 	Conv event.Conv
@@ -3908,6 +3963,10 @@ func (f *Remove) decode(r reader) *Error {
 }
 
 // Role changes the role of room members.
+//
+// The last owner can't step down. If that owner leaves or is deactivated, the person who has been in the room
+// longest takes over, unless they are deactivated or joined after the room was archived. A `role` event announces
+// the new owner. If two owners leave at the same time in different regions, only `members` shows the change.
 type Role struct {
 	ID   uint64
 	Conv event.Conv
@@ -4007,7 +4066,7 @@ type MembersReply struct {
 	Members []Member
 	More    bool
 	// How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing
-	// since they joined is left out.
+	// since they joined is left out. A blocked direct conversation has no read receipts.
 	Marks []MemberMark
 }
 
@@ -4065,7 +4124,9 @@ func (r *reader) member() (f Member) {
 
 // Search searches messages.
 //
-// Fails with `unsupported` if search is disabled, and with `unavailable` if the index is unusable.
+// Ignores case and accents, and needs no spaces in Chinese, Japanese, Korean and Thai. Reflects new and deleted
+// messages within a second. Fails with `unsupported` if search is disabled, and with `unavailable` if the index is
+// unusable.
 type Search struct {
 	ID uint64
 	// Words, "quoted phrases" and the filters from:, in:, before:, after:, on: and has:. Up to 50 words. Curly quotes
@@ -4845,9 +4906,12 @@ type UpdateThread struct {
 	Conv event.Conv
 	// Any event in the thread.
 	Root event.ID
-	// Whether the user follows the thread. Omit it to keep the setting.
+	// Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with
+	// nothing unread. Wait for the response before you change the setting back.
 	Follow *bool
-	// How far the user has read the thread.
+	// How far the user has read the thread. A mention in the room that this cursor covers no longer counts in
+	// `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their
+	// read mark.
 	Upto event.Cursor
 }
 
@@ -4884,7 +4948,9 @@ func (f *UpdateThread) decode(r reader) *Error {
 
 // ListThreads lists the threads that the user follows.
 //
-// Lists the threads by their latest reply, and up to 2,000 from each shard.
+// Lists the threads by their latest reply, and up to 2,000 from each shard. If a thread's latest reply is from
+// before the user's region had the conversation, the thread sorts by the time at which the region got the
+// conversation.
 type ListThreads struct {
 	ID uint64
 	// List only threads with unread replies.
@@ -4937,9 +5003,11 @@ type Thread struct {
 	First     *Preview
 	LastReply *Preview
 	Following bool
-	// How far the user has read the thread.
+	// How far the user has read the thread. When a reply adds someone to a thread, this cursor starts from where they
+	// have read the room.
 	Read event.Cursor
-	// The unread replies, if the user follows the thread.
+	// The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without
+	// `in_thread` is also read once the room's read mark covers it.
 	Unread int
 	// The unread replies whose latest text names the user.
 	Mentions int
@@ -4951,7 +5019,8 @@ type Thread struct {
 	UnreadInRoom int
 	// The part of `mentions` that isn't also in the room.
 	MentionsInThread int
-	// `replies` and `participants` may leave out old replies, which only another region has.
+	// `replies` and `participants` may leave out old replies, which only another region has. If that region doesn't
+	// respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies.
 	Incomplete bool
 }
 

@@ -96,6 +96,7 @@ export type CreateRequest = {
   t: 'create';
   /** A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key. */
   kind: 'dm' | 'room' | 'group';
+  /** A name can't consist only of invisible characters. */
   name?: string;
   /** The other members. The sender is always added. */
   members?: Array<string>;
@@ -168,11 +169,11 @@ export type HistoryRequest = {
   /** Page forward from this cursor. An empty cursor starts at the oldest event. */
   after?: string;
   limit?: number;
-  /** Return only the thread that contains this event. `dup` events are resolved to the copy that remains. */
+  /** Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older replies are unavailable, paging backward still returns the recent ones. */
   thread?: string;
-  /** Return only this message, with its latest text. The page is empty if it was deleted. */
+  /** Return only this message, with its latest text. The page is empty if it was deleted. If the message can't be read right now, the request fails with `unavailable`. */
   message?: string;
-  /** Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its page lacks `current`. */
+  /** Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content. */
   current?: boolean;
   /** With `current`, leave out the replies that stay in their threads. */
   room_only?: boolean;
@@ -182,7 +183,7 @@ export type HistoryRequest = {
   around?: string;
   /** With `current`, return only the standing reactions to this message. Page backward with `before`. */
   reactions?: string;
-  /** Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field. */
+  /** Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field. */
   local_only?: boolean;
   /** With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field. */
   totals_only?: boolean;
@@ -193,7 +194,7 @@ export type InviteRequest = {
   t: 'invite';
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
-  /** The maximum number of users who can join. */
+  /** The maximum number of users who can join, across all regions. */
   uses?: number;
   /** When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now. */
   expires?: number;
@@ -236,7 +237,7 @@ export type SendRequest = {
   ref?: string;
   /** The `thread` of the event in `ref`, if it has one. The server needs it for events from before its region had the conversation. */
   thread?: string;
-  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
+  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read. */
   mentions?: Array<string>;
   /** The reply stays in its thread. The room doesn't show it. */
   in_thread?: boolean;
@@ -358,7 +359,7 @@ export type TypingRequest = {
 /** Updates the user's profile. */
 export type ProfileRequest = {
   t: 'profile';
-  /** The display name. Omit it to keep the current name, or send an empty string to remove it. */
+  /** The display name. Omit it to keep the current name, or send an empty string to remove it. A name can't consist only of invisible characters. */
   name?: string;
   /** A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048 pixels per side, and a JPEG up to 64 scans. */
   picture?: string;
@@ -384,7 +385,7 @@ export type FindRequest = {
   /** Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored. */
   text: string;
   limit?: number;
-  /** Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. */
+  /** Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. The user's own region answers, so this works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members. */
   conv?: string;
 };
 
@@ -408,7 +409,7 @@ export type MarkRequest = {
   t: 'mark';
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
-  /** The read mark only moves forward, and never past the events that exist. */
+  /** The read mark only moves forward, and never past the events that the user's region has. During a failover or a recovery, the region may lack events that the client has. */
   upto: string;
   /** Replies that stay in their thread remain unread. A client that hides them from the room must set it. */
   room_only?: boolean;
@@ -454,7 +455,7 @@ export type ConfigureRequest = {
   t: 'configure';
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
-  /** Everyone can find and join the room. */
+  /** Everyone can find and join the room. Public rooms that aren't archived need distinct names, ignoring case, accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are checked, and up to 50,000 public rooms per shard, so duplicates are possible. */
   public?: boolean;
   /** Only owners can post. */
   announcement?: boolean;
@@ -603,9 +604,9 @@ export type ThreadRequest = {
   conv: string;
   /** Any event in the thread. */
   root: string;
-  /** Whether the user follows the thread. Omit it to keep the setting. */
+  /** Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with nothing unread. Wait for the response before you change the setting back. */
   follow?: boolean;
-  /** How far the user has read the thread. */
+  /** How far the user has read the thread. A mention in the room that this cursor covers no longer counts in `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their read mark. */
   upto?: string;
 };
 
@@ -729,7 +730,7 @@ export type ConversationFrame = {
   member_count: number;
   /** Live events continue after this cursor. */
   head: string;
-  /** How far the user has read. */
+  /** How far the user has read. For a new member, all earlier events count as read. */
   read: string;
   /** For how many days messages are kept. Absent for forever. */
   retention_days?: number;
@@ -748,7 +749,7 @@ export type ConversationFrame = {
   group?: true;
   /** The latest message that isn't deleted and doesn't stay in a thread, with its latest edit. After a deletion it is missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region. */
   last_message?: EventFrame;
-  /** The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. */
+  /** The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. Any message or call that this cursor doesn't cover brings it back, even a late one that sorts earlier. */
   hidden_upto?: string;
 };
 
@@ -791,7 +792,7 @@ export type ErrorFrame = {
   message: string;
   /** How long to wait before retrying after `rate_limited` or `unavailable`. In response to `hello`, it is this client's turn among those that are reconnecting. */
   retry_ms?: number;
-  /** With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn't responding. `name` means that it has a name that only an unreachable region could confirm. Ignore other values. */
+  /** With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means that it needs an old message from a region or a database that isn't responding. `name` means that it has a name that only an unreachable region could confirm, and `message` has that name in double quotes. Ignore other values. */
   reason?: string;
   /** Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the ID is missing or unknown. */
   text_id?: string;
@@ -817,7 +818,7 @@ export type PageFrame = {
   newer?: true;
   /** The messages that have older reactions than those in the page. Request them with `reactions`. */
   more_reactions?: Array<string>;
-  /** In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user whose profile can't be read right now is left out. */
+  /** In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user whose profile can't be read right now is left out. Keep the name that you have for that user. A deactivated user keeps their name. */
   authors?: Array<Author>;
   /** The messages before this page can't be read right now, because another region or the database isn't responding. `more` is true, so request them again later. */
   older_unavailable?: true;
@@ -825,7 +826,7 @@ export type PageFrame = {
   newer_unavailable?: true;
   /** With `skip_unavailable` in `pins`, the pinned messages that can't be read right now. */
   skipped?: Array<string>;
-  /** The totals of the messages in `more_reactions`, except in encrypted conversations. A message that can't be counted promptly is left out. Request its totals with `totals_only`. */
+  /** The totals of the messages in `more_reactions`, except in encrypted conversations. Totals that take too long to count or don't fit are left out. Request them with `totals_only`. A message with over 20,000 reactions has no totals. */
   reaction_totals?: Array<ReactionTotals>;
 };
 
@@ -910,7 +911,7 @@ export type EventFrame = {
   from: string;
   /** An idempotency key. Must be unique across all of a user's devices. Reusing it in the same conversation with other content is a `conflict`. */
   key: string;
-  /** A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. */
+  /** A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an event whose content a restored database lacks. In a forward page, it also fills the `seq` of an event that was lost with a region's commit log. */
   kind: string;
   text?: string;
   /** Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5. */
@@ -919,7 +920,7 @@ export type EventFrame = {
   ref?: string;
   /** The first event in the thread. Omitted if it is the same as `ref`. */
   thread?: string;
-  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. */
+  /** The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read. */
   mentions?: Array<string>;
   files?: Array<File>;
   /** The original author of a forwarded message. */
@@ -1063,7 +1064,7 @@ export type MembersFrame = {
   conv: string;
   members: Array<Member>;
   more: boolean;
-  /** How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing since they joined is left out. */
+  /** How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing since they joined is left out. A blocked direct conversation has no read receipts. */
   marks?: Array<MemberMark>;
 };
 
@@ -1204,9 +1205,9 @@ export type ThreadFrame = {
   first?: Preview;
   last_reply?: Preview;
   following?: true;
-  /** How far the user has read the thread. */
+  /** How far the user has read the thread. When a reply adds someone to a thread, this cursor starts from where they have read the room. */
   read?: string;
-  /** The unread replies, if the user follows the thread. */
+  /** The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without `in_thread` is also read once the room's read mark covers it. */
   unread?: number;
   /** The unread replies whose latest text names the user. */
   mentions?: number;
@@ -1218,7 +1219,7 @@ export type ThreadFrame = {
   unread_in_room?: number;
   /** The part of `mentions` that isn't also in the room. */
   mentions_in_thread?: number;
-  /** `replies` and `participants` may leave out old replies, which only another region has. */
+  /** `replies` and `participants` may leave out old replies, which only another region has. If that region doesn't respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies. */
   incomplete?: true;
 };
 
@@ -1255,7 +1256,7 @@ export type ActivityItem = {
   event: EventFrame;
   /** The message that was reacted to, or the first message of the thread. Omitted if that first message is deleted or stored in another region. */
   parent?: EventFrame;
-  /** The number of unread replies, or 1 for an unread mention or reaction. */
+  /** The number of unread replies, or 1 for an unread mention or reaction. If the user has no mark in a thread, the room's read mark decides whether a mention in that thread is read. */
   unread?: number;
 };
 
@@ -1277,7 +1278,7 @@ export type Unread = {
   messages: number;
   /** The number of unread messages that mention the user or the room. Edits do not change it. */
   mentions?: number;
-  /** There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. */
+  /** There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. The conversations of a `welcome` or a list also share a limit, so `info` may count more. */
   more?: true;
   /** The count ends at this cursor instead of at `head`. */
   upto?: string;

@@ -30,6 +30,10 @@
 //   - A session is ahead if its client came from a region that had more events, or was told a head that a snapshot had
 //     raised. The hub skips those events when they arrive.
 //
+// Conversations with up to 20 missed events are replayed first. A WebSocket's replay is paced by its answers to pings.
+// An event stream's is paced by TCP's acknowledgments, on Linux, so its live events still wait behind whatever a proxy
+// has buffered.
+//
 // The hub queues a whole batch of rows under its lock, releases the lock, and then writes once to each socket without
 // blocking.
 //

@@ -13,7 +13,7 @@ import (
 
 const (
 	// minReceiptInterval is the initial delay between two batches of read receipts in a conversation. It doubles each
-	// time, up to maxReceiptInterval, until there is a new event. docs/integrate/conversations.md documents this.
+	// time, up to maxReceiptInterval, until there is a new event. edge/wire/frames/read_marks.yaml documents this.
 	minReceiptInterval = time.Second
 	maxReceiptInterval = time.Minute
 )

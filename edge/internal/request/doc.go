@@ -21,6 +21,26 @@
 //   - A session's messages reach the commit log in their order, and so do its changes. Slow reads delay neither,
 //     unless 32 of them are unanswered. With a send hook, only the messages of one conversation keep their order.
 //
+// # Names
+//
+// A typed name matches different users in different requests:
+//
+//	request                               users who can match             display names match
+//	create, add                           those whom find can return      with display_names
+//	remove, role, ban, unban, revoke_bot  those whom find can return      no
+//	from: and in: in a search             those who share a conversation  yes
+//	mentions                              members                         no
+//	watch, users                          only the exact username         no
+//
+// In the first three rows, a whole username also matches other users: see nameResolver. An ambiguous name is a
+// bad_request, except that mentions ignores it, and in: then matches only rooms. A service's names never match in
+// another case, including @name in an HTTP path. Bots and tokens without a role match names as people do.
+//
+// While a region is unreachable, an exact username works if the user's profile has reached this region. That user gets
+// a new conversation when the regions reconnect, even if they have moved meanwhile. A region that was just added,
+// recovered or upgraded looks up the other regions' users in the background. If an outage interrupts that, find can
+// return users whose exact usernames are refused as unconfirmed until the regions reconnect.
+//
 // # Left to others
 //
 // Package wire validates the fields of a frame, and package commitlog checks permissions. Package hub delivers events.

@@ -82,4 +82,6 @@ objects:
         number: 5
         type: integer
         min: 1
-        description: The number of unread replies, or 1 for an unread mention or reaction.
+        description: >-
+          The number of unread replies, or 1 for an unread mention or reaction. If the user has no mark in a thread, the
+          room's read mark decides whether a mention in that thread is read.

@@ -22,6 +22,7 @@ client:
     number: 3900
     struct: ListBlocks
     summary: Lists the users whom this user has blocked.
+    description: Unlike `list`, it also covers the direct conversations that the user has hidden.
     doc: ListBlocks requests the users whom this user has blocked.
     reply: [blocks]
     fields:

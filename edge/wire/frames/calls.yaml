@@ -28,8 +28,10 @@ client:
     struct: ReportCall
     summary: Records the start or the end of a call.
     description: >-
-      A repeated report gets `ok`. Calls are exported, retained and erased like messages, but cannot be edited or found
-      by search.
+      The events have the keys `call/ID/start`, `call/ID/answer` and `call/ID/end`, and only the first report for each
+      key is recorded. A repeated report gets `ok`. A missed call counts as unread. Blocks and deactivation apply as
+      they do to messages, and bots can't take part. Calls are exported, retained and erased like messages, but cannot
+      be edited or found by search.
     doc: ReportCall records the start or the end of a call in its conversation. The first report of each counts.
     reply: [ok]
     order: { decode: [reports_answer, seconds] }

@@ -26,7 +26,10 @@ types:
     type: string
     min: 1
     max: event.MaxDisplayName
-    description: A username in any case or, with `display_names`, a display name. A service must use the exact case.
+    description: >-
+      A username in any case or, with `display_names`, a display name. A service must use the exact case. Only users
+      whom `find` can return match by display name. Other users match by their username as typed, in lowercase, or in
+      any case if only one user has that spelling. An ambiguous name is a `bad_request`.
   - name: typedNames
     type: array
     items: typedName

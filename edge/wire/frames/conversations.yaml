@@ -13,7 +13,11 @@ client:
         required: true
         read: r.str($name, anySize)
         description: A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key.
-      - { name: name, number: 3, type: string, max: event.MaxName }
+      - name: name
+        number: 3
+        type: string
+        max: event.MaxName
+        description: A name can't consist only of invisible characters.
       - name: members
         number: 4
         type: array
@@ -100,7 +104,12 @@ server:
       - { name: members, number: 5, type: array, items: member, description: Only for a direct conversation or group. }
       - { name: member_count, number: 6, type: count, required: true }
       - { name: head, number: 7, type: cursor, required: true, description: Live events continue after this cursor. }
-      - { name: read, number: 8, type: cursor, required: true, lenient: true, description: How far the user has read. }
+      - name: read
+        number: 8
+        type: cursor
+        required: true
+        lenient: true
+        description: How far the user has read. For a new member, all earlier events count as read.
       - name: last
         number: 9
         type: server.event
@@ -157,7 +166,8 @@ server:
         number: 4800
         type: cursor
         description: >-
-          The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
+          The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. Any
+          message or call that this cursor doesn't cover brings it back, even a late one that sorts earlier.
 
   - name: conversations
     number: 2
@@ -184,7 +194,9 @@ objects:
       - name: more
         number: 3
         type: boolean
-        description: There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
+        description: >-
+          There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. The
+          conversations of a `welcome` or a list also share a limit, so `info` may count more.
       - { name: upto, number: 4, type: cursor, description: The count ends at this cursor instead of at `head`. }
       - { name: in_threads, number: 1700, type: count, description: The part of `messages` that stays in threads. }
       - name: mentions_in_threads

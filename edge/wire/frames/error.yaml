@@ -22,7 +22,8 @@ server:
         description: >-
           With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history`
           means that it needs an old message from a region or a database that isn't responding. `name` means that it has
-          a name that only an unreachable region could confirm. Ignore other values.
+          a name that only an unreachable region could confirm, and `message` has that name in double quotes. Ignore
+          other values.
       - name: text_id
         field: TextID
         number: 4001

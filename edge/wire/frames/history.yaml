@@ -2,6 +2,11 @@ client:
   - name: history
     number: 3
     summary: Requests a page of events.
+    description: >-
+      A page holds at most 256 KiB besides its `authors`, unless a single message and its edit are larger. During an
+      outage, a page that already has events waits 1 s for the database, or 2 s for another region, and then ends early.
+      A page without events waits up to 10 s. A session processes 8 reads at a time, and its messages wait only if more
+      than 32 reads are unanswered.
     reply: [page]
     order: { json: [limit, thread], query: [thread, message, limit] }
     then: r.checkHistory(f)
@@ -26,19 +31,23 @@ client:
         number: 380
         type: eventId
         description: >-
-          Return only the thread that contains this event. `dup` events are resolved to the copy that remains.
+          Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older
+          replies are unavailable, paging backward still returns the recent ones.
       - { name: limit, number: 5, type: limit }
       - name: message
         number: 2610
         type: eventId
-        description: Return only this message, with its latest text. The page is empty if it was deleted.
+        description: >-
+          Return only this message, with its latest text. The page is empty if it was deleted. If the message can't be
+          read right now, the request fails with `unavailable`.
       - name: current
         number: 3800
         type: boolean
         description: >-
           Page by messages in their current state. `limit` then counts messages and notices, and each comes with its
           latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need
-          it, and its page lacks `current`.
+          it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is
+          left out, unless it still has replies or has only just been deleted. It then has no content.
       - name: room_only
         number: 3801
         type: boolean
@@ -59,8 +68,9 @@ client:
         number: 4000
         type: boolean
         description: >-
-          Page backward through only what this region can read by itself. The page may have holes, and `more` says
-          nothing about the messages that are left out. Earlier servers ignore this field.
+          Page backward through only what this region can read by itself. During an outage, this is the only way to
+          reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more`
+          says nothing about the messages that are left out. Earlier servers ignore this field.
       - name: totals_only
         number: 4100
         type: boolean
@@ -116,7 +126,8 @@ server:
         items: author
         description: >-
           In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
-          whose profile can't be read right now is left out.
+          whose profile can't be read right now is left out. Keep the name that you have for that user. A deactivated
+          user keeps their name.
       - name: older_unavailable
         number: 4000
         type: boolean
@@ -140,8 +151,9 @@ server:
         type: array
         items: reactionTotals
         description: >-
-          The totals of the messages in `more_reactions`, except in encrypted conversations. A message that can't be
-          counted promptly is left out. Request its totals with `totals_only`.
+          The totals of the messages in `more_reactions`, except in encrypted conversations. Totals that take too long
+          to count or don't fit are left out. Request them with `totals_only`. A message with over 20,000 reactions has
+          no totals.
 
   - name: gap
     number: 8
@@ -200,7 +212,7 @@ objects:
         description: Some reactions are left out, because there are too many or their text exceeds 64 bytes.
 
   - name: reactionCount
-    description: The number of people who have reacted with one text.
+    description: The number of people who have reacted with one text. Each person counts once.
     doc: ReactionCount is the number of people who have reacted with one text.
     fields:
       - name: text

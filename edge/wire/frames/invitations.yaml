@@ -12,7 +12,7 @@ client:
         min: 1
         max: event.MaxInvitationUses
         default: DefaultInvitationUses
-        description: The maximum number of users who can join.
+        description: The maximum number of users who can join, across all regions.
       - name: expires
         number: 4
         type: ms
@@ -33,7 +33,9 @@ client:
   - name: uninvite
     number: 385
     summary: Revokes an invitation.
-    description: Owners can revoke any invitation to the room, and other members their own.
+    description: >-
+      Owners can revoke any invitation to the room, and other members their own. Fails with `unavailable` while the home
+      region of the invitation's creator is unreachable.
     reply: [ok]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -44,8 +46,10 @@ client:
     number: 386
     summary: Accepts an invitation to a room.
     description: >-
-      The response arrives once the user's own region has the room. Each node admits about 2,500 users per second by one
-      invitation.
+      The response arrives once the user's own region has the room. It is `unavailable` if that takes over a minute, if
+      the user is removed meanwhile, or while the home region of the invitation's creator, which counts the uses, is
+      unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a
+      large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.
     reply: [conversation]
     fields:
       - { name: id, number: 1, type: id, required: true }

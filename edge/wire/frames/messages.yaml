@@ -2,6 +2,12 @@ client:
   - name: send
     number: 2
     summary: Sends an event to a conversation.
+    description: >-
+      A member who can't post, because of a room's settings or a block, can't use other events as messages. Their
+      deletion is `forbidden` if it has `text`, `data` or `mentions`, or if its target is already deleted. A retry with
+      the same `key` still succeeds. Their reaction is `forbidden` if it has `data`, `mentions`, or over 64 bytes of
+      `text`. An encrypted room allows `data`. During an outage, editing or deleting a message that the region is still
+      copying fails with `unavailable`.
     reply: [sent]
     order:
       json: [mentions, in_thread]
@@ -104,7 +110,9 @@ server:
         field: Event.Kind
         description: >-
           A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started,
-          answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more.
+          answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an
+          event whose content a restored database lacks. In a forward page, it also fills the `seq` of an event that was
+          lost with a region's commit log.
       - { name: text, number: 9, type: text, field: Event.Text }
       - name: data
         number: 10
@@ -148,7 +156,8 @@ objects:
   - name: effect
     description: >-
       Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a client
-      can apply it. Without it, a concurrent change may prevail: request `info` and `members`.
+      can apply it. Without it, a concurrent change may prevail: request `info` and `members`. Replayed events and undo
+      events never have an effect. Of the events from other regions, only joins and leaves can have one.
     doc: Effect confirms that a live event has changed its room as it says, so that a client can apply it.
     fields:
       - { name: member_count, number: 1, type: count, description: The number of members after a join or leave. }
@@ -156,7 +165,9 @@ objects:
 
   - name: original
     description: >-
-      The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.
+      The message to forward. The request must repeat its latest text and all its files, and cannot have `data`. If the
+      content differs, the request fails with `not_found`. Forwarding a message out of the zone that its room is pinned
+      to is `forbidden`.
     fields:
       - { name: conv, number: 1, type: conv, required: true }
       - { name: ref, number: 2, type: eventId, required: true }
@@ -179,8 +190,9 @@ types:
     read: r.users($name, $min, $max)
     description: >-
       The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the
-      server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent
-      them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list.
+      server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them,
+      stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies
+      nobody, and a message that was read stays read.
   - { name: inThread, type: boolean, description: "The reply stays in its thread. The room doesn't show it." }
   - name: counter
     type: integer

@@ -2,7 +2,9 @@ client:
   - name: report
     number: 1600
     summary: Reports a message to the administrators.
-    description: Repeating a report has no effect while it is open.
+    description: >-
+      Repeating a report has no effect while it is open. Any member except a bot can report someone else's message, even
+      in a direct conversation.
     reply: [ok]
     fields:
       - { name: id, number: 1, type: id, required: true }

@@ -19,6 +19,9 @@ client:
   - name: typing
     number: 11
     summary: Reports that the user is typing.
+    description: >-
+      Relayed at most once a second, in conversations of up to 100 members. A busy node holds it for up to 250 ms, and
+      drops it if the user sends their message meanwhile.
     fields:
       - { name: conv, number: 1, type: conv, required: true }
 
@@ -26,6 +29,9 @@ server:
   - name: presence
     number: 11
     summary: A user's presence.
+    description: >-
+      A user is `away` when the latest `ping` from each of their clients has `away`. Changes to `away` and `offline` are
+      delayed by 5 s to hide reconnects.
     doc: Presence is the presence of a user.
     pushed: true
     fields:

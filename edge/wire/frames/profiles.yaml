@@ -12,7 +12,9 @@ client:
         type: string
         max: event.MaxDisplayName
         go: '*string'
-        description: The display name. Omit it to keep the current name, or send an empty string to remove it.
+        description: >-
+          The display name. Omit it to keep the current name, or send an empty string to remove it. A name can't consist
+          only of invisible characters.
       - name: picture
         number: 3
         type: string
@@ -80,7 +82,9 @@ client:
         type: conv
         description: >-
           Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so
-          check that the response has `conv`.
+          check that the response has `conv`. The user's own region answers, so this works while other regions are
+          unreachable. The sender must be a member, and can't be a participant or a bot with a limited token. In a room
+          with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.
 
 server:
   - name: profile

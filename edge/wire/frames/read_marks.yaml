@@ -8,7 +8,9 @@ client:
         number: 2
         type: cursor
         required: true
-        description: The read mark only moves forward, and never past the events that exist.
+        description: >-
+          The read mark only moves forward, and never past the events that the user's region has. During a failover or a
+          recovery, the region may lack events that the client has.
       - name: room_only
         number: 1700
         type: roomOnly
@@ -21,8 +23,9 @@ server:
     struct: MarkNotice
     summary: A member's read mark.
     description: >-
-      Other members' marks are sent only when they change: at most 7 times in the minute after an event, and then once a
-      minute.
+      The user's own devices receive a mark within about 0.5 s, or 1 s in a room if their node is busy. Other members
+      receive it in conversations of up to 100 members, and only when it changes: at most 7 times in the minute after an
+      event, and then once a minute.
     doc: MarkNotice reports how far a member has read.
     pushed: true
     fields:

@@ -3,6 +3,9 @@ client:
     number: 1400
     struct: ListRooms
     summary: Lists or searches the public rooms of all regions.
+    description: >-
+      Omits rooms whose zone excludes the user's region. Also omits rooms that exist only in an unreachable region, and
+      empty rooms that once had a member in such a region, which may know of later changes.
     doc: ListRooms requests a page of the public rooms of all regions, sorted by name.
     reply: [rooms]
     fields:
@@ -19,6 +22,10 @@ client:
     number: 1401
     message: Info
     summary: Joins a public room.
+    description: >-
+      Anyone can join an archived room to read it. Joining a room that `rooms` omits because of an unreachable region
+      fails with `unavailable`. As with `join`, the response is also `unavailable` if the join has succeeded, but the
+      room can't be announced within a minute.
     reply: [conversation]
     fields:
       - { name: id, number: 1, type: id, required: true }

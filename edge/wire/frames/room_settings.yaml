@@ -9,7 +9,14 @@ client:
     fields:
       - { name: id, number: 1, type: id, required: true }
       - { name: conv, number: 2, type: conv, required: true }
-      - { name: public, number: 3, type: boolean, go: '*bool', description: Everyone can find and join the room. }
+      - name: public
+        number: 3
+        type: boolean
+        go: '*bool'
+        description: >-
+          Everyone can find and join the room. Public rooms that aren't archived need distinct names, ignoring case,
+          accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are
+          checked, and up to 50,000 public rooms per shard, so duplicates are possible.
       - { name: announcement, number: 4, type: boolean, go: '*bool', description: Only owners can post. }
       - { name: archived, number: 5, type: boolean, go: '*bool', description: The room is read-only. }
 

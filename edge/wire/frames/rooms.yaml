@@ -13,6 +13,9 @@ client:
   - name: add
     number: 8
     summary: Adds users to a room.
+    description: >-
+      Adding a user who has never signed in fails with `not_found`. Adding a deactivated user, or a user outside the
+      zone that the room is pinned to, is `forbidden`.
     reply: [ok]
     order: { decode: [display_names, users] }
     fields:
@@ -25,7 +28,10 @@ client:
     number: 9
     message: Users
     summary: Removes users from a room.
-    description: Name yourself to leave a room, which is idempotent, or to hide a direct conversation.
+    description: >-
+      Name yourself to leave a room, which is idempotent, or to hide a direct conversation. If only bots own a room, any
+      person in it can remove a bot. When its last member leaves, a private room closes. A public room stays open, and
+      the next user to join becomes its owner.
     reply: [ok]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -35,6 +41,10 @@ client:
   - name: role
     number: 61
     summary: Changes the role of room members.
+    description: >-
+      The last owner can't step down. If that owner leaves or is deactivated, the person who has been in the room
+      longest takes over, unless they are deactivated or joined after the room was archived. A `role` event announces
+      the new owner. If two owners leave at the same time in different regions, only `members` shows the change.
     reply: [ok]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -87,7 +97,7 @@ server:
         items: memberMark
         description: >-
           How far the members on this page have read, in a conversation of up to 100 members. A member who has read
-          nothing since they joined is left out.
+          nothing since they joined is left out. A blocked direct conversation has no read receipts.
 
 objects:
   - name: member

@@ -2,7 +2,10 @@ client:
   - name: search
     number: 480
     summary: Searches messages.
-    description: Fails with `unsupported` if search is disabled, and with `unavailable` if the index is unusable.
+    description: >-
+      Ignores case and accents, and needs no spaces in Chinese, Japanese, Korean and Thai. Reflects new and deleted
+      messages within a second. Fails with `unsupported` if search is disabled, and with `unavailable` if the index is
+      unusable.
     reply: [found]
     order: { decode: [after, limit, time_zone, order], query: [time_zone, order, after, limit] }
     fields:

@@ -18,14 +18,25 @@ client:
         number: 4
         type: boolean
         go: '*bool'
-        description: Whether the user follows the thread. Omit it to keep the setting.
-      - { name: upto, number: 5, type: cursor, description: How far the user has read the thread. }
+        description: >-
+          Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with
+          nothing unread. Wait for the response before you change the setting back.
+      - name: upto
+        number: 5
+        type: cursor
+        description: >-
+          How far the user has read the thread. A mention in the room that this cursor covers no longer counts in
+          `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their
+          read mark.
 
   - name: threads
     number: 1701
     struct: ListThreads
     summary: Lists the threads that the user follows.
-    description: Lists the threads by their latest reply, and up to 2,000 from each shard.
+    description: >-
+      Lists the threads by their latest reply, and up to 2,000 from each shard. If a thread's latest reply is from
+      before the user's region had the conversation, the thread sorts by the time at which the region got the
+      conversation.
     reply: [threads]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -54,8 +65,18 @@ server:
         description: The root. Omitted in pages, and if the region doesn't have it.
       - { name: last_reply, number: 7, type: preview }
       - { name: following, number: 8, type: boolean }
-      - { name: read, number: 9, type: cursor, description: How far the user has read the thread. }
-      - { name: unread, number: 10, type: count, description: 'The unread replies, if the user follows the thread.' }
+      - name: read
+        number: 9
+        type: cursor
+        description: >-
+          How far the user has read the thread. When a reply adds someone to a thread, this cursor starts from where
+          they have read the room.
+      - name: unread
+        number: 10
+        type: count
+        description: >-
+          The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without
+          `in_thread` is also read once the room's read mark covers it.
       - { name: mentions, number: 11, type: count, description: The unread replies whose latest text names the user. }
       - { name: more, number: 12, type: boolean, description: There are more unread replies. At most 100 are counted. }
       - name: unread_in_thread
@@ -67,7 +88,9 @@ server:
       - name: incomplete
         number: 4000
         type: boolean
-        description: '`replies` and `participants` may leave out old replies, which only another region has.'
+        description: >-
+          `replies` and `participants` may leave out old replies, which only another region has. If that region doesn't
+          respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies.
 
   - name: threads
     number: 1701

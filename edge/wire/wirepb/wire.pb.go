@@ -1813,7 +1813,8 @@ func (x *Info) GetConv() string {
 	return ""
 }
 
-// Lists the users whom this user has blocked.
+// Lists the users whom this user has blocked. Unlike `list`, it also covers the direct conversations that the user
+// has hidden.
 type ListBlocks struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2162,8 +2163,10 @@ func (x *Signal) GetPayload() string {
 	return ""
 }
 
-// Records the start or the end of a call. A repeated report gets `ok`. Calls are exported, retained and erased like
-// messages, but cannot be edited or found by search.
+// Records the start or the end of a call. The events have the keys `call/ID/start`, `call/ID/answer` and
+// `call/ID/end`, and only the first report for each key is recorded. A repeated report gets `ok`. A missed call
+// counts as unread. Blocks and deactivation apply as they do to messages, and bots can't take part. Calls are
+// exported, retained and erased like messages, but cannot be edited or found by search.
 type ReportCall struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2310,7 +2313,8 @@ type Create struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	// A group has 2 to 8 other `members`, and no name, zone, settings or encryption. It needs no key.
-	Kind string  `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	Kind string `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
+	// A name can't consist only of invisible characters.
 	Name *string `protobuf:"bytes,3,opt,name=name,proto3,oneof" json:"name,omitempty"`
 	// The other members. The sender is always added.
 	Members []string `protobuf:"bytes,4,rep,name=members,proto3" json:"members,omitempty"`
@@ -2700,7 +2704,10 @@ func (x *OpenFile) GetFile() string {
 	return ""
 }
 
-// Requests a page of events.
+// Requests a page of events. A page holds at most 256 KiB besides its `authors`, unless a single message and its
+// edit are larger. During an outage, a page that already has events waits 1 s for the database, or 2 s for another
+// region, and then ends early. A page without events waits up to 10 s. A session processes 8 reads at a time, and
+// its messages wait only if more than 32 reads are unanswered.
 type History struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2710,13 +2717,16 @@ type History struct {
 	// Page forward from this cursor. An empty cursor starts at the oldest event.
 	After *string `protobuf:"bytes,4,opt,name=after,proto3,oneof" json:"after,omitempty"`
 	Limit *uint64 `protobuf:"varint,5,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	// Return only the thread that contains this event. `dup` events are resolved to the copy that remains.
+	// Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older
+	// replies are unavailable, paging backward still returns the recent ones.
 	Thread *string `protobuf:"bytes,380,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
-	// Return only this message, with its latest text. The page is empty if it was deleted.
+	// Return only this message, with its latest text. The page is empty if it was deleted. If the message can't be read
+	// right now, the request fails with `unavailable`.
 	Message *string `protobuf:"bytes,2610,opt,name=message,proto3,oneof" json:"message,omitempty"`
 	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
 	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
-	// page lacks `current`.
+	// page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless
+	// it still has replies or has only just been deleted. It then has no content.
 	Current *bool `protobuf:"varint,3800,opt,name=current,proto3,oneof" json:"current,omitempty"`
 	// With `current`, leave out the replies that stay in their threads.
 	RoomOnly *bool `protobuf:"varint,3801,opt,name=room_only,json=roomOnly,proto3,oneof" json:"room_only,omitempty"`
@@ -2726,7 +2736,8 @@ type History struct {
 	Around *string `protobuf:"bytes,3803,opt,name=around,proto3,oneof" json:"around,omitempty"`
 	// With `current`, return only the standing reactions to this message. Page backward with `before`.
 	Reactions *string `protobuf:"bytes,3804,opt,name=reactions,proto3,oneof" json:"reactions,omitempty"`
-	// Page backward through only what this region can read by itself. The page may have holes, and `more` says nothing
+	// Page backward through only what this region can read by itself. During an outage, this is the only way to reach a
+	// message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing
 	// about the messages that are left out. Earlier servers ignore this field.
 	LocalOnly *bool `protobuf:"varint,4000,opt,name=local_only,json=localOnly,proto3,oneof" json:"local_only,omitempty"`
 	// With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field.
@@ -2868,7 +2879,7 @@ type Invite struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Conv  string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	// The maximum number of users who can join.
+	// The maximum number of users who can join, across all regions.
 	Uses *uint64 `protobuf:"varint,3,opt,name=uses,proto3,oneof" json:"uses,omitempty"`
 	// When the invitation expires, in Unix milliseconds, at most a year from now. Defaults to seven days from now.
 	Expires       *uint64 `protobuf:"varint,4,opt,name=expires,proto3,oneof" json:"expires,omitempty"`
@@ -2934,7 +2945,8 @@ func (x *Invite) GetExpires() uint64 {
 	return 0
 }
 
-// Revokes an invitation. Owners can revoke any invitation to the room, and other members their own.
+// Revokes an invitation. Owners can revoke any invitation to the room, and other members their own. Fails with
+// `unavailable` while the home region of the invitation's creator is unreachable.
 type Uninvite struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -2995,8 +3007,11 @@ func (x *Uninvite) GetToken() string {
 	return ""
 }
 
-// Accepts an invitation to a room. The response arrives once the user's own region has the room. Each node admits
-// about 2,500 users per second by one invitation.
+// Accepts an invitation to a room. The response arrives once the user's own region has the room. It is
+// `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the
+// invitation's creator, which counts the uses, is unreachable. Users who join at the same time share one `join`
+// event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500
+// users per second by one invitation.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3050,7 +3065,11 @@ func (x *Join) GetInvitation() string {
 	return ""
 }
 
-// Sends an event to a conversation.
+// Sends an event to a conversation. A member who can't post, because of a room's settings or a block, can't use
+// other events as messages. Their deletion is `forbidden` if it has `text`, `data` or `mentions`, or if its target
+// is already deleted. A retry with the same `key` still succeeds. Their reaction is `forbidden` if it has `data`,
+// `mentions`, or over 64 bytes of `text`. An encrypted room allows `data`. During an outage, editing or deleting a
+// message that the region is still copying fails with `unavailable`.
 type Send struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3187,7 +3206,8 @@ func (x *Send) GetInThread() bool {
 	return false
 }
 
-// Reports a message to the administrators. Repeating a report has no effect while it is open.
+// Reports a message to the administrators. Repeating a report has no effect while it is open. Any member except a
+// bot can report someone else's message, even in a direct conversation.
 type Report struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Id     uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3709,7 +3729,8 @@ func (x *Watch) GetUsers() []string {
 	return nil
 }
 
-// Reports that the user is typing.
+// Reports that the user is typing. Relayed at most once a second, in conversations of up to 100 members. A busy
+// node holds it for up to 250 ms, and drops it if the user sends their message meanwhile.
 type Typing struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -3758,7 +3779,8 @@ func (x *Typing) GetConv() string {
 type SetProfile struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	// The display name. Omit it to keep the current name, or send an empty string to remove it.
+	// The display name. Omit it to keep the current name, or send an empty string to remove it. A name can't consist
+	// only of invisible characters.
 	Name *string `protobuf:"bytes,2,opt,name=name,proto3,oneof" json:"name,omitempty"`
 	// A PNG, JPEG, GIF or WebP image as a data URL. An empty string removes the image. The image can have up to 2,048
 	// pixels per side, and a JPEG up to 64 scans.
@@ -3864,7 +3886,9 @@ type Find struct {
 	Text  string  `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	Limit *uint64 `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
 	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
-	// that the response has `conv`.
+	// that the response has `conv`. The user's own region answers, so this works while other regions are unreachable.
+	// The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000
+	// members, the server checks at most 1,000 matching users, whether or not they are members.
 	Conv          *string `protobuf:"bytes,4900,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4048,7 +4072,8 @@ func (x *Unpush) GetEndpoint() string {
 type Mark struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Conv  string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
-	// The read mark only moves forward, and never past the events that exist.
+	// The read mark only moves forward, and never past the events that the user's region has. During a failover or a
+	// recovery, the region may lack events that the client has.
 	Upto string `protobuf:"bytes,2,opt,name=upto,proto3" json:"upto,omitempty"`
 	// Replies that stay in their thread remain unread. A client that hides them from the room must set it.
 	RoomOnly      *bool `protobuf:"varint,1700,opt,name=room_only,json=roomOnly,proto3,oneof" json:"room_only,omitempty"`
@@ -4231,7 +4256,9 @@ func (x *RevokeBot) GetUser() string {
 	return ""
 }
 
-// Lists or searches the public rooms of all regions.
+// Lists or searches the public rooms of all regions. Omits rooms whose zone excludes the user's region. Also omits
+// rooms that exist only in an unreachable region, and empty rooms that once had a member in such a region, which
+// may know of later changes.
 type ListRooms struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4307,7 +4334,9 @@ type Configure struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
 	Conv  string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	// Everyone can find and join the room.
+	// Everyone can find and join the room. Public rooms that aren't archived need distinct names, ignoring case,
+	// accents, spacing and characters that look alike (Unicode TR39). Only regions that respond within 2 s are checked,
+	// and up to 50,000 public rooms per shard, so duplicates are possible.
 	Public *bool `protobuf:"varint,3,opt,name=public,proto3,oneof" json:"public,omitempty"`
 	// Only owners can post.
 	Announcement *bool `protobuf:"varint,4,opt,name=announcement,proto3,oneof" json:"announcement,omitempty"`
@@ -4382,7 +4411,8 @@ func (x *Configure) GetArchived() bool {
 	return false
 }
 
-// Adds users to a room.
+// Adds users to a room. Adding a user who has never signed in fails with `not_found`. Adding a deactivated user, or
+// a user outside the zone that the room is pinned to, is `forbidden`.
 type Add struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4452,6 +4482,8 @@ func (x *Add) GetDisplayNames() bool {
 }
 
 // Removes users from a room. Name yourself to leave a room, which is idempotent, or to hide a direct conversation.
+// If only bots own a room, any person in it can remove a bot. When its last member leaves, a private room closes. A
+// public room stays open, and the next user to join becomes its owner.
 type Users struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4512,7 +4544,10 @@ func (x *Users) GetUsers() []string {
 	return nil
 }
 
-// Changes the role of room members.
+// Changes the role of room members. The last owner can't step down. If that owner leaves or is deactivated, the
+// person who has been in the room longest takes over, unless they are deactivated or joined after the room was
+// archived. A `role` event announces the new owner. If two owners leave at the same time in different regions, only
+// `members` shows the change.
 type Role struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -4705,8 +4740,9 @@ func (x *Topic) GetTopic() string {
 	return ""
 }
 
-// Searches messages. Fails with `unsupported` if search is disabled, and with `unavailable` if the index is
-// unusable.
+// Searches messages. Ignores case and accents, and needs no spaces in Chinese, Japanese, Korean and Thai. Reflects
+// new and deleted messages within a second. Fails with `unsupported` if search is disabled, and with `unavailable`
+// if the index is unusable.
 type Search struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -5158,9 +5194,12 @@ type UpdateThread struct {
 	Conv  string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
 	// Any event in the thread.
 	Root string `protobuf:"bytes,3,opt,name=root,proto3" json:"root,omitempty"`
-	// Whether the user follows the thread. Omit it to keep the setting.
+	// Whether the user follows the thread. Omit it to keep the setting. A user who chooses to follow starts with
+	// nothing unread. Wait for the response before you change the setting back.
 	Follow *bool `protobuf:"varint,4,opt,name=follow,proto3,oneof" json:"follow,omitempty"`
-	// How far the user has read the thread.
+	// How far the user has read the thread. A mention in the room that this cursor covers no longer counts in
+	// `unread.mentions`. Use that for a mention that the user has seen while earlier unread messages hold back their
+	// read mark.
 	Upto          *string `protobuf:"bytes,5,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5232,7 +5271,8 @@ func (x *UpdateThread) GetUpto() string {
 }
 
 // Lists the threads that the user follows. Lists the threads by their latest reply, and up to 2,000 from each
-// shard.
+// shard. If a thread's latest reply is from before the user's region had the conversation, the thread sorts by the
+// time at which the region got the conversation.
 type ListThreads struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -5784,7 +5824,7 @@ type Conversation struct {
 	MemberCount uint64    `protobuf:"varint,6,opt,name=member_count,json=memberCount,proto3" json:"member_count,omitempty"`
 	// Live events continue after this cursor.
 	Head string `protobuf:"bytes,7,opt,name=head,proto3" json:"head,omitempty"`
-	// How far the user has read.
+	// How far the user has read. For a new member, all earlier events count as read.
 	Read string `protobuf:"bytes,8,opt,name=read,proto3" json:"read,omitempty"`
 	// For how many days messages are kept. Absent for forever.
 	RetentionDays *uint64 `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3,oneof" json:"retention_days,omitempty"`
@@ -5823,7 +5863,8 @@ type Conversation struct {
 	// missing if only the database has the message before. A `welcome` omits it if it is the same as `last`. If only
 	// another region has it, a `welcome` omits it too, and `list` and `info` wait up to 1 s for that region.
 	LastMessage *Event `protobuf:"bytes,10,opt,name=last_message,json=lastMessage,proto3,oneof" json:"last_message,omitempty"`
-	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor.
+	// The user has hidden this direct conversation, so lists omit it. It has no new messages up to this cursor. Any
+	// message or call that this cursor doesn't cover brings it back, even a late one that sorts earlier.
 	HiddenUpto    *string `protobuf:"bytes,4800,opt,name=hidden_upto,json=hiddenUpto,proto3,oneof" json:"hidden_upto,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6224,7 +6265,7 @@ type Error struct {
 	RetryMs *uint64 `protobuf:"varint,5,opt,name=retry_ms,json=retryMs,proto3,oneof" json:"retry_ms,omitempty"`
 	// With `unavailable`, says that this attempt had no effect, and that other requests may still work. `history` means
 	// that it needs an old message from a region or a database that isn't responding. `name` means that it has a name
-	// that only an unreachable region could confirm. Ignore other values.
+	// that only an unreachable region could confirm, and `message` has that name in double quotes. Ignore other values.
 	Reason *string `protobuf:"bytes,4000,opt,name=reason,proto3,oneof" json:"reason,omitempty"`
 	// Identifies `message` if it is a sentence for chat users, so that a client can translate it. Show `message` if the
 	// ID is missing or unknown.
@@ -6339,7 +6380,8 @@ type Page struct {
 	// The messages that have older reactions than those in the page. Request them with `reactions`.
 	MoreReactions []string `protobuf:"bytes,3802,rep,name=more_reactions,json=moreReactions,proto3" json:"more_reactions,omitempty"`
 	// In a participant's `history`, up to 200 of the users in the events' `from`, including former members. A user
-	// whose profile can't be read right now is left out.
+	// whose profile can't be read right now is left out. Keep the name that you have for that user. A deactivated user
+	// keeps their name.
 	Authors []*Author `protobuf:"bytes,3900,rep,name=authors,proto3" json:"authors,omitempty"`
 	// The messages before this page can't be read right now, because another region or the database isn't responding.
 	// `more` is true, so request them again later.
@@ -6349,8 +6391,9 @@ type Page struct {
 	NewerUnavailable *bool `protobuf:"varint,4001,opt,name=newer_unavailable,json=newerUnavailable,proto3,oneof" json:"newer_unavailable,omitempty"`
 	// With `skip_unavailable` in `pins`, the pinned messages that can't be read right now.
 	Skipped []string `protobuf:"bytes,4002,rep,name=skipped,proto3" json:"skipped,omitempty"`
-	// The totals of the messages in `more_reactions`, except in encrypted conversations. A message that can't be
-	// counted promptly is left out. Request its totals with `totals_only`.
+	// The totals of the messages in `more_reactions`, except in encrypted conversations. Totals that take too long to
+	// count or don't fit are left out. Request them with `totals_only`. A message with over 20,000 reactions has no
+	// totals.
 	ReactionTotals []*ReactionTotals `protobuf:"bytes,4100,rep,name=reaction_totals,json=reactionTotals,proto3" json:"reaction_totals,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -6825,7 +6868,9 @@ type Event struct {
 	From string `protobuf:"bytes,6,opt,name=from,proto3" json:"from,omitempty"`
 	Key  string `protobuf:"bytes,7,opt,name=key,proto3" json:"key,omitempty"`
 	// A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered,
-	// call_missed, call_declined, call_ended, dup or lost. Later versions may add more.
+	// call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an event whose
+	// content a restored database lacks. In a forward page, it also fills the `seq` of an event that was lost with a
+	// region's commit log.
 	Kind string  `protobuf:"bytes,8,opt,name=kind,proto3" json:"kind,omitempty"`
 	Text *string `protobuf:"bytes,9,opt,name=text,proto3,oneof" json:"text,omitempty"`
 	// Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or
@@ -7222,7 +7267,8 @@ func (x *Notifications) GetUnreadFrom() []*Bookmark {
 	return nil
 }
 
-// A user's presence.
+// A user's presence. A user is `away` when the latest `ping` from each of their clients has `away`. Changes to
+// `away` and `offline` are delayed by 5 s to hide reconnects.
 type Presence struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	User  string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -7557,8 +7603,9 @@ func (x *Profiles) GetMembers() []*Member {
 	return nil
 }
 
-// A member's read mark. Other members' marks are sent only when they change: at most 7 times in the minute after an
-// event, and then once a minute.
+// A member's read mark. The user's own devices receive a mark within about 0.5 s, or 1 s in a room if their node is
+// busy. Other members receive it in conversations of up to 100 members, and only when it changes: at most 7 times
+// in the minute after an event, and then once a minute.
 type MarkNotice struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Conv  string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -7725,7 +7772,7 @@ type Members struct {
 	Members []*Member              `protobuf:"bytes,3,rep,name=members,proto3" json:"members,omitempty"`
 	More    bool                   `protobuf:"varint,4,opt,name=more,proto3" json:"more,omitempty"`
 	// How far the members on this page have read, in a conversation of up to 100 members. A member who has read nothing
-	// since they joined is left out.
+	// since they joined is left out. A blocked direct conversation has no read receipts.
 	Marks         []*MemberMark `protobuf:"bytes,5,rep,name=marks,proto3" json:"marks,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8464,9 +8511,11 @@ type Thread struct {
 	First     *Preview `protobuf:"bytes,6,opt,name=first,proto3,oneof" json:"first,omitempty"`
 	LastReply *Preview `protobuf:"bytes,7,opt,name=last_reply,json=lastReply,proto3,oneof" json:"last_reply,omitempty"`
 	Following *bool    `protobuf:"varint,8,opt,name=following,proto3,oneof" json:"following,omitempty"`
-	// How far the user has read the thread.
+	// How far the user has read the thread. When a reply adds someone to a thread, this cursor starts from where they
+	// have read the room.
 	Read *string `protobuf:"bytes,9,opt,name=read,proto3,oneof" json:"read,omitempty"`
-	// The unread replies, if the user follows the thread.
+	// The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without
+	// `in_thread` is also read once the room's read mark covers it.
 	Unread *uint64 `protobuf:"varint,10,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	// The unread replies whose latest text names the user.
 	Mentions *uint64 `protobuf:"varint,11,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
@@ -8478,7 +8527,8 @@ type Thread struct {
 	UnreadInRoom *uint64 `protobuf:"varint,15,opt,name=unread_in_room,json=unreadInRoom,proto3,oneof" json:"unread_in_room,omitempty"`
 	// The part of `mentions` that isn't also in the room.
 	MentionsInThread *uint64 `protobuf:"varint,14,opt,name=mentions_in_thread,json=mentionsInThread,proto3,oneof" json:"mentions_in_thread,omitempty"`
-	// `replies` and `participants` may leave out old replies, which only another region has.
+	// `replies` and `participants` may leave out old replies, which only another region has. If that region doesn't
+	// respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies.
 	Incomplete    *bool `protobuf:"varint,4000,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8777,7 +8827,8 @@ type ActivityItem struct {
 	// The message that was reacted to, or the first message of the thread. Omitted if that first message is deleted or
 	// stored in another region.
 	Parent *Event `protobuf:"bytes,4,opt,name=parent,proto3" json:"parent,omitempty"`
-	// The number of unread replies, or 1 for an unread mention or reaction.
+	// The number of unread replies, or 1 for an unread mention or reaction. If the user has no mark in a thread, the
+	// room's read mark decides whether a mention in that thread is read.
 	Unread        *uint64 `protobuf:"varint,5,opt,name=unread,proto3,oneof" json:"unread,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -8971,7 +9022,8 @@ type Unread struct {
 	Messages uint64 `protobuf:"varint,1,opt,name=messages,proto3" json:"messages,omitempty"`
 	// The number of unread messages that mention the user or the room. Edits do not change it.
 	Mentions *uint64 `protobuf:"varint,2,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
-	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions.
+	// There may be more. At most 200 messages are counted, 200 outside threads, and earlier mentions. The conversations
+	// of a `welcome` or a list also share a limit, so `info` may count more.
 	More *bool `protobuf:"varint,3,opt,name=more,proto3,oneof" json:"more,omitempty"`
 	// The count ends at this cursor instead of at `head`.
 	Upto *string `protobuf:"bytes,4,opt,name=upto,proto3,oneof" json:"upto,omitempty"`
@@ -9581,7 +9633,7 @@ func (x *ReactionTotals) GetMore() bool {
 	return false
 }
 
-// The number of people who have reacted with one text.
+// The number of people who have reacted with one text. Each person counts once.
 type ReactionCount struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The reaction, without the variation selectors U+FE0E and U+FE0F.
@@ -9645,7 +9697,8 @@ func (x *ReactionCount) GetMine() []string {
 }
 
 // Confirms that a live join, leave, role, rename, topic or setting has changed the room as it says, so that a
-// client can apply it. Without it, a concurrent change may prevail: request `info` and `members`.
+// client can apply it. Without it, a concurrent change may prevail: request `info` and `members`. Replayed events
+// and undo events never have an effect. Of the events from other regions, only joins and leaves can have one.
 type Effect struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// The number of members after a join or leave.
@@ -9700,7 +9753,9 @@ func (x *Effect) GetJoined() []*Member {
 	return nil
 }
 
-// The message to forward. The request must repeat its latest text and all its files, and cannot have `data`.
+// The message to forward. The request must repeat its latest text and all its files, and cannot have `data`. If the
+// content differs, the request fails with `not_found`. Forwarding a message out of the zone that its room is pinned
+// to is `forbidden`.
 type Original struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          string                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
