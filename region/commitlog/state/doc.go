@@ -122,6 +122,19 @@
 //   - A member whom an undo adds back keeps their read mark and seniority, unless a void join had already added them
 //     back and marked the room as read. An undo can add back a bot that was deleted meanwhile. Its token stays invalid,
 //     and a new bot with the same name starts without its rooms.
+//   - An owner who removes the other owner while being demoted elsewhere may then lose the room too. The removed owner
+//     gets it back, and the decisions of whoever had inherited it are void.
+//   - A new replica lacks some decisions if its room had over 8 MiB of them. Like a region that has lost events, it
+//     keeps the restrictions that the missing decisions could justify.
+//   - A region hasn't seen a decision that it has lost. If a lost restriction turns up later, it is concurrent with
+//     what the region has decided meanwhile. If a room's creation was lost, a room created with the same key doesn't
+//     inherit its settings.
+//   - A region may show a decision while it is still fetching the room's earlier events. The decision may not count as
+//     seen until then, so deactivating its author meanwhile voids it.
+//   - If a user repeats a grant that they have already confirmed, and no decision could have changed its effect,
+//     nothing more is recorded, in a room or for an account.
+//   - A region's history can keep both copies of a resent message. That happens if it got the conversation between the
+//     two copies and, for example, had no member in it when the duplicate was detected.
 //
 // # Ownership
 //
