@@ -3,6 +3,13 @@
 //
 // A new connection goes from connections.go to connect.go and hello.go, and then to session.go or relay.go.
 //
+// # Terms
+//
+//   - A client's entry point is the region and node that it is connected to. A roaming client is one whose entry point
+//     is outside its user's home region.
+//   - A node drains before it stops: it sends its clients to other nodes (drain.go). A drained region is one that an
+//     operator has taken out of GeoDNS, and that sends its clients to other regions (region_drain.go).
+//
 // # Packages
 //
 // A Server puts these together:

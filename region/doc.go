@@ -50,11 +50,25 @@
 //	internal/disk                 full and failing disks
 //	internal/lsm                  the shared cache of Pebble databases, and their purges
 //
+// # How history is copied
+//
+// History reaches a region only through its commit log, and the database gets it from there. Four mechanisms copy it:
+//
+//   - A link copies another region's new rows to the commit log (link/reader.go). If it has missed events, it fetches
+//     them. Without a usable position, it first reconciles, which means that it compares the two regions' states.
+//   - A backfill copies the events from before a replica began to the commit log (history/backfill_jobs.go). It reads
+//     them from the history region or any complete replica, and after an interruption continues at the replica's oldest
+//     event.
+//   - The database's writer copies new rows to the database (store/writer.go). If it has missed rows, it copies the
+//     log's state and then the events. Trimmed content comes from any region that has it.
+//   - A restore copies the database to a recovered commit log (store/restore.go), and retries what it had to set aside.
+//
 // # Compaction
 //
-// The Compactor keeps rows for at least an hour, and until the database has them. It keeps rows for an unreachable
-// region or export target only up to a maximum age and size. A reader whose next row is gone falls back to the shard's
-// state: another region reconciles, a node makes its clients resume, and the database or an export target gets a copy.
+// Compaction drops the rows that readers no longer need. The Compactor keeps rows for at least an hour, and until the
+// database has them. It keeps rows for an unreachable region or export target only up to a maximum age and size. A
+// reader whose next row is gone falls back to the shard's state: another region reconciles, a node makes its clients
+// resume, and the database or an export target gets a copy.
 //
 // # Left to others
 //

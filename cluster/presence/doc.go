@@ -1,9 +1,10 @@
 // Package presence tracks which users are online and on which nodes they have sessions. It also delivers signals, such
 // as typing indicators and call setup, to these sessions.
 //
-// Consistent hashing gives each user an owner among the nodes of their home region. Each node registers with the
-// owners, over a stream, the users who have sessions on it and the users whom its clients watch. The owner combines the
-// registrations, and sends changes and signals back on the same streams. Other regions connect to any node here.
+// Consistent hashing gives each user a presence owner among the nodes of their home region: the node that knows where
+// the user is connected. Each node registers with the owners, over a stream, the users who have sessions on it and the
+// users whom its clients watch. The owner combines the registrations, and sends changes and signals back on the same
+// streams. Other regions connect to any node here.
 //
 //	session -> Tracker -> publisher ==stream==> owner ==streams==> publishers -> sessions, watchers
 //
@@ -18,7 +19,9 @@
 // # Signals
 //
 // A signal travels from the sender's node to each user's owner, and on to the nodes that have the user's sessions. In a
-// small region, a typing signal for several users goes straight to all nodes instead, which takes fewer messages.
+// region of up to eight nodes, a typing signal for several users usually goes straight to all nodes instead, which
+// takes fewer messages. A busy node sends its typing signals together, four times a second
+// (edge/internal/request/typing_batch.go).
 //
 // The server keeps no call state, so a crash or a failover loses only signals, which clients resend. The commit log
 // contains only the start and the end of a call (edge/internal/request/calls.go), and package notify rings when it

@@ -61,6 +61,12 @@
 // reconciled with all regions (login_requests.go). An entry records that a shard has the database's accounts; at entry
 // version 4, only the leader's memory does.
 //
+// # Bots and people
+//
+// A bot's username is its creator's, a colon and its own name, but an app can also give people names such as
+// customer:17. Before such a person's token is first accepted, every shard records that the name is a person's
+// (state/account_people.go). So ask state.Reader.CreatorOf whose bot a user is, and never parse the name.
+//
 // # Revocations
 //
 // Revocations and deactivations are written to every shard, so they end a user's sessions even while the user's own

@@ -1,4 +1,5 @@
-// Package export sends the events of a region to other systems: RabbitMQ, Kafka or a webhook.
+// Package export sends the events of a region to other systems. Each of those is an export target: RabbitMQ, Kafka or a
+// webhook.
 //
 // # Guarantees
 //
@@ -7,8 +8,8 @@
 //   - The events of a conversation arrive in order: each is sent after the target has confirmed the one before.
 //   - An event is exported by the region that has accepted it, and by no other. So one queue can have the events of all
 //     regions.
-//   - A target gets no events of a pinned room unless it is declared to be inside the room's allowed regions. They are
-//     skipped, and not sent later.
+//   - A target gets no events of a room that is pinned to a zone, unless the target is declared to be inside the room's
+//     allowed regions. They are skipped, and not sent later.
 //   - Sending a message never waits for a target. The log keeps the rows that a target lacks within the limits of
 //     region.Compactor. Beyond them, the events are read from the conversations.
 //

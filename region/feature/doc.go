@@ -4,6 +4,10 @@
 // Ask with peers.Peers.Check, or with Has if the caller does without the feature. Code that already holds the version
 // of the shard or region that it cares about, as from a reply or a leader's view, uses Feature.IsIn.
 //
+// Check asks the shard for its version, and uses the last known versions of the other regions, so an outage elsewhere
+// disables nothing. Only a few irreversible steps, such as turning on encryption at rest, wait until every region has
+// answered.
+//
 // # Errors
 //
 // A missing feature is an *Error. Each boundary gives it the code unsupported: request.Session.errorFrame for frames

@@ -2,10 +2,13 @@
 // or a folder that all nodes of the region share. The log has only the description of a file.
 //
 // An upload consists of pieces. When all have arrived, the content is checked, and becomes a file. Once it is sent, the
-// regions of its owner keep it: their home, and their standby or next home (see keepers). Other regions fetch a file
-// when a user there opens it, or when they receive its message, and cache it for some time. A file that is larger than
-// the limit of the cache is read from another region for each request. Only files of up to 8 MiB are fetched when
+// regions of its owner keep it: their home, and their standby or next home (the file's keepers). Other regions fetch a
+// file when a user there opens it, or when they receive its message, and cache it for some time. A file that is larger
+// than the limit of the cache is read from another region for each request. Only files of up to 8 MiB are fetched when
 // their message arrives.
+//
+// A claim is the record in a bucket that says which commit log uses the bucket. A pinned room is a room that is pinned
+// to a zone.
 //
 // # Guarantees
 //
@@ -15,12 +18,12 @@
 //   - The received part of an upload never shrinks, in whatever order the requests of several nodes write. Only a
 //     damaged piece is dropped, and sent again.
 //   - The type of a file fits its content, if files of that type have a known signature.
-//   - A region gives up a kept file only after all keepers have confirmed that they keep it and don't count on that
-//     region, and confirms nothing meanwhile. It evicts a cached copy only if another region keeps the file, or no
+//   - A region gives up a kept file only after all of its keepers have confirmed that they keep it and don't count on
+//     that region, and confirms nothing meanwhile. It evicts a cached copy only if another region keeps the file, or no
 //     region has a message with it.
 //   - A file is removed in all regions after its last message was deleted, even if a region or its file storage was
 //     unavailable at the time. A missing file or message never counts as a deletion.
-//   - While a region may still forward a deleted message, the keepers hold its file, which nobody can open. They
+//   - While a region may still forward a deleted message, the file's keepers hold the file, which nobody can open. They
 //     remove it within Config.PurgeWithin in any case, and at once when its user is erased.
 //   - A region copies a file only if it may store a conversation with it. Otherwise it streams the file to its client.
 //   - A region that has no message with a file asks the others before it serves its cached copy.

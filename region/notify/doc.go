@@ -12,7 +12,7 @@
 //     log sends it the notices. While the two cannot reach each other, package region decides which of them is
 //     responsible.
 //   - A message that two regions have stored notifies once. If they couldn't know of each other, both notifications
-//     have the same message key, except in a pinned room.
+//     have the same message key, except in a room that is pinned to a zone.
 //   - The webhook's latest request for a user and a conversation counts the unread messages of which the user was
 //     notified, and shows one of them. When that changes, a review sends a correction or a withdrawal: see review.go.
 //     Only one request for a user and a conversation is in flight, apart from rings.

@@ -1,4 +1,5 @@
-// Package purge removes deleted content from the files on a node's disk, and reports how long it has been there.
+// Package purge removes deleted content from the files on a node's disk, and reports how long it has been there. A
+// purge rewrites a voter's files without that content.
 //
 // # Guarantees
 //

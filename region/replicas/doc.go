@@ -1,8 +1,9 @@
-// Package replicas drops the replicas that a region has had no reason to store for a grace period.
+// Package replicas drops the replicas that a region no longer needs. It first keeps each for a grace period, which
+// begins when the region has no reason left to store the replica.
 //
-// A region has a reason while it is a member's home or next home, or the keeper of an empty room, unless the room is
-// pinned to a zone that the region's configuration no longer holds. The leader of each shard looks for the other
-// conversations (sweep.go), and asks all regions before it drops one (confirm.go).
+// A region has a reason while it is a member's home or next home, or an empty room's keeper (see package rooms), unless
+// the room is pinned to a zone that the region's configuration no longer holds. The leader of each shard looks for the
+// other conversations (sweep.go), and asks all regions before it drops one (confirm.go).
 //
 // # Guarantees
 //

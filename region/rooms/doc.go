@@ -7,7 +7,8 @@
 // # Guarantees
 //
 //   - A page names the regions that did not answer. A room that any answering region lists is not missing.
-//   - Nothing of a pinned room is sent to a region outside its zone, not even its name in a cursor.
+//   - If a room is pinned to a zone, nothing of it is sent to a region outside that zone, not even its name in a
+//     cursor.
 //   - A new user joins each default room once, even if its regions are unreachable for some days.
 //   - A deletion becomes final only after this region has applied all that the linked regions wrote in the room's shard
 //     without knowing of it, or after 24 hours.
@@ -17,7 +18,8 @@
 //
 // A region without a member of a room gets no events, so its copy may be stale. A region therefore lists a room, and
 // admits users to it, only while it has a member there, or if the room is empty and its last member left in that
-// region. The other regions must confirm that an empty room's copy is current (keepers.go).
+// region. That region is the empty room's keeper. The other regions must confirm that an empty room's copy is current
+// (keepers.go).
 //
 // Registering a user also lists them as a newcomer (state/room_public.go). The leader of the user's shard adds
 // newcomers to the default rooms, and retries while a region is unreachable.

@@ -1,5 +1,5 @@
-// Package api serves the HTTP requests of clients. Each has a Route with a policy, and passes one gate that enforces
-// it.
+// Package api serves the HTTP requests of clients. Each has a Route with a policy, and passes the one HTTP gate, Gate,
+// which enforces that policy.
 //
 // Most requests become a frame, which a session handles like one from a WebSocket: with the same limits, permissions
 // and errors, and at the user's home region. Package request declares such a request next to the frame's handler, as a

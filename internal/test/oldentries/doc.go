@@ -3,7 +3,7 @@
 //
 // testdata/logs.gz has commit logs that tests have written: some from each test of package state, and those from other
 // packages that reach more of its code. Each release has applied them with its own entry version in place of any later
-// one, and testdata/COMMIT.txt has a hash of each table that resulted. The gate does the same with today's code, and
+// one, and testdata/COMMIT.txt has a hash of each table that resulted. The CI gate does the same with today's code, and
 // compares the hashes. The entries keep the commands and fields that the release doesn't know, as if a newer node or
 // region had sent them.
 //

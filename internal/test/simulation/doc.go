@@ -97,7 +97,7 @@
 // # Known failures
 //
 // To record a bug that isn't fixed yet, put its scenario in testdata/known. Each file there must still break the
-// promises that it lists, so the gate fails once the bug is fixed. make simulate counts such violations without
+// promises that it lists, so the CI gate fails once the bug is fixed. make simulate counts such violations without
 // failing, unless you pass BLIND=1. A known failure can hide another bug that causes the same kind of violation.
 //
 // # Add a request
@@ -122,6 +122,6 @@
 //   - end interrupted moves without waiting for a day, lower limits, and speed up the retention clocks.
 //   - change auth.accounts.registration_only without a configuration file.
 //
-// In make simulate, a scenario and its schedule always give the same history: see package replay. In the gate, Go's own
-// scheduler decides, so two runs of a scenario can differ in their timing, and rarely in their result.
+// In make simulate, a scenario and its schedule always give the same history: see package replay. In the CI gate, Go's
+// own scheduler decides, so two runs of a scenario can differ in their timing, and rarely in their result.
 package simulation

@@ -42,7 +42,7 @@
 // clients take to reconnect appears only in the catch-ups. The report's downtime leaves that time out too, and must
 // instead cover the fault itself, less 2 s.
 //
-// The gate replays the recordings in testdata/reports with the same comparison. It also checks the p99 at the top of
+// The CI gate replays the recordings in testdata/reports with the same comparison. It also checks the p99 at the top of
 // each report: that figure must be no better than the clients' figures allow, or must say what it leaves out. After a
 // harmless fault, it must have no caveat.
 package drill

@@ -6,7 +6,7 @@
 // # Guarantees
 //
 //   - An administrator gets no direct conversation, and no private room that they aren't a member of.
-//   - A pinned room is exported only within its zone.
+//   - A room that is pinned to a zone is exported only within that zone.
 //   - A download that fails is aborted, so that a client can't mistake a truncated archive for a complete one.
 //
 // # Left to others

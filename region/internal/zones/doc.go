@@ -1,4 +1,5 @@
-// Package zones decides which regions and which storage may hold a pinned room.
+// Package zones decides which regions and which storage may hold a pinned room. A zone is a named set of regions, and a
+// pinned room is a room that only the regions of one zone store. It has nothing to do with pinned messages.
 //
 // A region stores a pinned room only if the room lists it, and if the region holds the room's zone: its configuration
 // puts it and its storage there, and its commit log supports zones. The commit log enforces the first condition. For
@@ -6,7 +7,7 @@
 //
 // # Guarantees
 //
-// A conversation that is not pinned costs no query.
+// A conversation that is not pinned to a zone costs no query.
 //
 // # Ownership
 //
