@@ -33,6 +33,12 @@
 //   - If a user's new home has received such an event, the former home keeps its replica until the new home has
 //     searched for the content and stored what it found. That requires a database.
 //
+// # Reaction totals
+//
+// Totals aren't stored, because the texts of reactions may be in the database or in another region. When a message has
+// more reactions than a page holds, the reader's node pages through them, and caches the tally for all of its readers
+// (reactions.go). Later events update the tally, or restart it if their effect is in doubt.
+//
 // # Left to others
 //
 // Package search indexes messages. Package store writes the database and implements Database.

@@ -31,6 +31,12 @@
 // that are no longer needed (move.go). To the commit log, a standby is the destination of a move that never completes
 // (standby.go). The standby tries all detours before it takes over (failover.go).
 //
+// # Homes that follow users
+//
+// A visit is a day on which a roaming user was connected through a region. The user's home records the visits, and
+// FollowPolicy decides from them whether the user moves. A user's trail lists the homes that automatic moves have taken
+// them from, so that they can return to one.
+//
 // # Left to others
 //
 // Package history backfills the replicas of a new home or a standby. Package edge disconnects the clients of users

@@ -1,6 +1,13 @@
 // Package store writes the history of a region to a SQL database, and reads older messages from it. The database is
 // CockroachDB for all regions, or PostgreSQL at one site.
 //
+// # Terms
+//
+//   - A partition is one region's rows in a database. The layout says where the regions keep their partitions: in a
+//     PostgreSQL each, or in a database that they share. On CockroachDB, the tables are REGIONAL BY ROW.
+//   - A claim is the record in a partition that says which commit log uses it. Both record the same random ID.
+//   - To trim is to drop content from the commit log once the database has it.
+//
 // # Guarantees
 //
 //   - Rows are written in the same transaction as the position after them. So the database has each event once, and

@@ -29,6 +29,11 @@
 // the disk in parallel, and cached rooms don't wait for them. A voter lets up to 256 reads wait for its disk, 16 of
 // them for one user, and up to 16 searches. Further reads stay in the queue, even if their room is cached.
 //
+// # Waiting for the disk
+//
+// Pebble doesn't say when a read waits for the disk. So a read reports each key that it visits, and loses its slot if
+// it reports none for about a millisecond. The voter then tells the read's node to free its slot too.
+//
 // # Ownership
 //
 // A Queue has no goroutines. Ticket.mu is taken before Queue.mu and the locks of package share. None is held for a call

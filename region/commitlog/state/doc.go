@@ -17,6 +17,30 @@
 //   - A replicated record goes only to its audience, within its zone. replica_record_kinds.go declares each kind.
 //   - Invalid commands and invalid replicated items are refused. They never make Apply fail.
 //
+// # Terms
+//
+//   - A read mark is the cursor up to which a user has read a conversation.
+//   - A pinned message is one that members have marked for everyone in its conversation. A pinned room is a room that
+//     is pinned to a zone, so that only the regions of that zone store it.
+//   - A conversation's snapshot has the members, roles, read marks and heads that start a replica, and no events. The
+//     type Snapshot is something else: a consistent view of the whole shard.
+//   - A reconciliation compares two regions' states when a link has no usable position (replica_reconcile.go).
+//   - An envelope is the message that carries a record in a row or over a link.
+//   - A tenure is the random ID of one leadership. A reader's position names it, which exposes a log that was rolled
+//     back to an earlier copy (replica_rollback.go).
+//   - A verdict says whether a decision stands or is void, and an undo is an event that reverses a void decision.
+//   - A ledger has the decisions about one room or account, with the current verdict on each.
+//   - A horizon is the cursor up to which a region may be missing some of a room's decisions.
+//   - A generation is the time between two sign-outs of all of a user's devices.
+//   - A signed record is a client's signed statement about keys or members, for end-to-end encryption.
+//   - A database copy is state other than events that the database keeps for a recovery, such as a record.
+//
+// # Messages in their current state
+//
+// An edit, a reaction or a deletion is an event like any other, but clients open a room by paging through messages. So
+// bitmaps mark the events that are no longer shown, and an index lists each message's standing replies and reactions
+// (read_current_index.go). A page, an unread count or a preview costs the same after 10,000 edits as after one.
+//
 // # Finding your way
 //
 // Start with apply.go, which applies an entry, and versions.go, which lists the entry version that each feature needs.
