@@ -25,7 +25,8 @@
 //   - A replay delays other messages by about replayDelay, wherever the client's bytes are buffered, and never fills
 //     the queue for them (replay_window.go).
 //   - Delivery times leave out the wait for a slow client, unless all of several users are slow (delivery.go).
-//   - All queues together stay within the budget of their Group.
+//   - All queues together stay within the budget of their Group, apart from the first 16 KiB of each. The budget
+//     doesn't count what is in transit from a roaming client's home region, which can be up to 8 MiB.
 //
 // # Ownership
 //
