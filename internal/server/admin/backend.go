@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"sync/atomic"
 	"time"
 
 	"github.com/parley-chat/parley/cluster"
@@ -60,16 +59,16 @@ type Backend struct {
 	report        *reportPage            // likewise; both ports share its cache
 	exporter      *exporter.Exporter     // likewise
 	importer      *importer.Importer     // likewise
+	follower      *Follower              // likewise
 
-	followSettings atomic.Pointer[FollowSettings]
-	health         healthCache
-	targets        targetsCache
+	targets targetsCache
 }
 
 // Start completes a Backend whose exported fields are set. It must precede Handler and ServeAdministrator.
 func (b *Backend) Start() {
 	b.pendingAudits, b.report = make(chan *logpb.AuditEntry, maxPendingAudits), newReportPage(b)
 	b.exporter, b.importer = b.newExporter(), b.newImporter()
+	b.follower = b.newFollower()
 }
 
 // SignIn describes how users currently sign in at a node.

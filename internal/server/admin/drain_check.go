@@ -21,6 +21,8 @@ var (
 const (
 	// catchUpTimeout is how long another region may take to replicate what a drained one has.
 	catchUpTimeout = 5 * time.Second
+	// drainReplyTimeout is how long a region may take to respond about a drain, apart from counting and catching up.
+	drainReplyTimeout = 5 * time.Second
 	// minDrainCheck and maxDrainCheck bound the time for counting a region's pinned rooms and files.
 	minDrainCheck, maxDrainCheck = 20 * time.Second, 24 * time.Hour
 )
@@ -55,7 +57,7 @@ func (b *Backend) checkDrain(ctx context.Context, req drainCheckRequest) (DrainV
 	if err := b.checkDrainable(req.Region); err != nil {
 		return DrainVerdict{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, req.within()+healthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, req.within()+drainReplyTimeout)
 	defer cancel()
 	return drainCheckCall.In(ctx, b, req.Region, req)
 }
@@ -122,7 +124,7 @@ func (c *drainCheck) checkLinks(ctx context.Context) {
 		return catchUpCall.In(ctx, c.Backend, name, c.isDrained)
 	}
 
-	for _, a := range fanout.Each(ctx, catchUpTimeout+healthTimeout, others, ask) {
+	for _, a := range fanout.Each(ctx, catchUpTimeout+drainReplyTimeout, others, ask) {
 		if a.Err != nil {
 			addClause(&c.Obstacles, "%s may lack its latest messages: %v", a.From, a.Err)
 		} else if !a.Value {

@@ -40,7 +40,7 @@ func (b *Backend) drainProgress(ctx context.Context, req drainedRegion) (drainPr
 	if err := b.checkDrainable(req.Region); err != nil {
 		return drainProgress{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	ctx, cancel := context.WithTimeout(ctx, drainReplyTimeout)
 	defer cancel()
 	return drainProgressCall.In(ctx, b, req.Region, struct{}{})
 }

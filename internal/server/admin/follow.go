@@ -3,54 +3,80 @@ package admin
 import (
 	"cmp"
 	"context"
-	"errors"
+	"crypto/rand"
+	"encoding/json"
 	"fmt"
 	"slices"
-	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/slo/probe"
-	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/internal/util/progress"
+	"google.golang.org/protobuf/proto"
+
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/homes"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
 	roamersRoute = route{"/users/roaming", readAccess, operatorsOnly, jsonHandler((*Backend).roamers)}
 	followRoute  = route{"/users/follow", fullAccess, operatorsOnly, jsonHandler((*Backend).follow)}
+	visitsRoute  = route{"/users/visits", readAccess, operatorsOnly, jsonHandler((*Backend).visits)}
 	exemptRoute  = route{"/users/exempt", fullAccess, operatorsOnly, jsonHandler((*Backend).exempt)}
 )
 
-// followTimeout bounds the move of a user and their bots. The next attempt resumes it.
-const followTimeout = 10 * time.Minute
+// followActor is the author of the audit entries of automatic moves.
+const followActor = "homes.follow_users"
 
-// FollowSettings are the settings by which homes follow users.
-type FollowSettings struct {
-	IsOn   bool // the region moves users by itself
-	Period time.Duration
-	Zones  map[string][]string
-	// ClosedRegions get no users by automatic moves.
-	ClosedRegions []string
-	// Services are what this region gives its users. They move only to a region that has all of these too.
-	Services []string
+// Follower returns what lets homes follow users. It is nil before Start.
+func (b *Backend) Follower() *Follower { return b.follower }
+
+func (b *Backend) newFollower() *Follower {
+	return &Follower{
+		Host:       &b.Host,
+		Now:        b.Now,
+		ClockError: b.Cluster.ClockError,
+		Online:     b.Presence.Online,
+		HasBackups: func(ctx context.Context) bool { return b.Report.Region(ctx).Backup != nil },
+		FailedProbes: func(ctx context.Context) (map[string]uint64, error) {
+			return b.Latency.FailedProbes(ctx, probesWithin)
+		},
+		BotsOf: b.movingBots,
+		Audit:  b.auditFollow,
+	}
 }
 
-// SetFollowSettings changes the settings. It must be called before the node serves, and Period can't change later.
-func (b *Backend) SetFollowSettings(s FollowSettings) { b.followSettings.Store(&s) }
+// movingBots returns the bots that would move with a user.
+func (b *Backend) movingBots(ctx context.Context, user, to string) ([]string, error) {
+	candidates, err := b.candidatesOfUser(ctx, user, to)
+	if err != nil {
+		return nil, err
+	}
+	return candidates.People[1:], nil
+}
 
-// Roamer is a user who has connected through only one other region for a period.
-type Roamer struct {
-	User  string `json:"user"`
-	To    string `json:"to"`              // that region
-	Days  int    `json:"days"`            // of the seven in the period
-	Stays string `json:"stays,omitempty"` // why the user doesn't move there
+// auditFollow runs an automatic move between two writes to the audit log. Nobody moves without the first.
+func (b *Backend) auditFollow(ctx context.Context, user, to string, move func() error) error {
+	request, _ := json.Marshal(moveUserRequest{User: user, To: to}) // strings can't fail
+	entry := &logpb.AuditEntry{
+		Time:    b.Now().UnixMicro(),
+		Id:      rand.Text()[:16],
+		Region:  b.RegionName,
+		Node:    b.Node,
+		Who:     followActor,
+		Action:  followRoute.path,
+		Request: string(request),
+	}
+	finished := proto.CloneOf(entry)
+	if err := b.writeAudit(ctx, entry, otherRegionsTimeout); err != nil {
+		return fmt.Errorf("write the audit log: %w", err)
+	}
 
-	record  *logpb.Roamer
-	verdict homes.Verdict // of the policy alone
-	bots    []string      // that move with the user
+	finished.IsFinished = true
+	err := move()
+	if err != nil {
+		finished.Error = auditText(err.Error())
+	}
+
+	if b.writeAudit(ctx, finished, otherRegionsTimeout) != nil {
+		b.writeAuditLater(finished)
+	}
+	return err
 }
 
 // Roamers are some of a region's users, sorted by name.
@@ -91,13 +117,13 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 	}
 
 	if req == (roamersRequest{}) {
-		if err := b.checkHealth(ctx); err != nil {
+		if err := b.follower.CheckHealth(ctx); err != nil {
 			page.Paused = err.Error()
 		}
 	}
 
-	records, next, err := b.Region.Moves.Roamers(ctx, req.Shard, req.After)
-	if err != nil && !errors.Is(err, shard.ErrUnsupported) { // a leader of an earlier version has none
+	var next string
+	if page.Users, next, err = b.follower.Roamers(ctx, req.Shard, req.After); err != nil {
 		return page, err
 	}
 	if next != "" {
@@ -105,92 +131,7 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 	} else if req.Shard+1 < shards {
 		page.Next = &roamersRequest{Shard: req.Shard + 1}
 	}
-
-	page.Users, err = b.judgeAll(ctx, records)
-	return page, err
-}
-
-// judgeAll returns the users who have connected through only one other region.
-func (b *Backend) judgeAll(ctx context.Context, records []*logpb.Roamer) ([]Roamer, error) {
-	j, roamers := b.newJudge(), []Roamer{}
-	for _, x := range records {
-		if probe.IsUser(x.GetUser()) {
-			continue
-		}
-		r, err := j.judge(ctx, x)
-		if err != nil {
-			return nil, fmt.Errorf("user %s: %w", r.User, err)
-		}
-		if r.To != "" {
-			roamers = append(roamers, r)
-		}
-	}
-	return roamers, nil
-}
-
-// judge decides whether users move. It asks each other region at most once, so it serves only one request.
-type judge struct {
-	*Backend
-
-	policy   homes.FollowPolicy
-	refusals map[string]string // results of whyNotTo
-}
-
-func (b *Backend) newJudge() *judge {
-	settings := b.followSettings.Load()
-	policy := homes.FollowPolicy{
-		Home:       b.RegionName,
-		Period:     settings.Period,
-		Zones:      settings.Zones,
-		RoundTrips: make(map[string]time.Duration),
-	}
-	for _, name := range b.Region.Peers.Names() {
-		policy.RoundTrips[name] = b.Region.Peers.Info(name).RoundTrip
-	}
-	return &judge{Backend: b, policy: policy, refusals: make(map[string]string)}
-}
-
-// judge returns the verdict on a user, which has no To unless they have connected through only one other region.
-func (j *judge) judge(ctx context.Context, x *logpb.Roamer) (Roamer, error) {
-	v := j.policy.Decide(x, j.Now())
-	r := Roamer{User: x.GetUser(), To: v.To, Days: v.Days, Stays: v.Stays, record: x, verdict: v}
-	if !v.Moves() {
-		return r, nil
-	}
-	if _, isKnown := j.refusals[v.To]; !isKnown {
-		j.refusals[v.To] = j.whyNotTo(ctx, v.To)
-	}
-	r.Stays = j.refusals[v.To]
-	if r.Stays != "" {
-		return r, nil
-	}
-	err := j.addBots(ctx, &r)
-	return r, err
-}
-
-// addBots sets who moves with a user, or why one of them or the user can't.
-func (b *Backend) addBots(ctx context.Context, r *Roamer) error {
-	candidates, err := b.candidatesOfUser(ctx, r.User, r.To)
-	if errors.Is(err, homes.ErrOutsideZone) {
-		r.Stays = "in a room that is pinned elsewhere"
-		return nil
-	}
-	if err != nil {
-		return err
-	}
-
-	r.bots = candidates.People[1:]
-	for _, bot := range r.bots {
-		x, err := b.Region.Moves.Roamer(ctx, bot)
-		if err != nil {
-			return err
-		}
-		if x.GetIsExempt() {
-			r.Stays = "bot " + bot + " is exempt"
-		}
-	}
-
-	return nil
+	return page, nil
 }
 
 // Follow moves a user in a result of Roamers, with their bots. It fails if they wouldn't move anymore.
@@ -199,69 +140,17 @@ func (c *Client) Follow(ctx context.Context, r Roamer) error {
 	return err
 }
 
-func (b *Backend) follow(ctx context.Context, req moveUserRequest) (none struct{}, _ error) {
-	ctx, cancel := progress.WithTimeout(ctx, followTimeout)
-	defer cancel()
-
-	if err := problem.CheckUser(req.User); err != nil {
-		return none, err
-	}
-	if err := b.checkMayFollow(ctx); err != nil {
-		return none, fmt.Errorf("moves are paused: %w", err)
-	}
-
-	r, err := b.judgeAgain(ctx, req)
-	if err != nil {
-		return none, err
-	}
-	if r == nil {
-		return none, problem.Errorf(wire.CodeConflict,
-			"%s wouldn't move from %s to %.70q now: list the users again", req.User, b.RegionName, req.To)
-	}
-
-	return none, b.moveRoamer(ctx, r)
+func (b *Backend) follow(ctx context.Context, req moveUserRequest) (struct{}, error) {
+	return struct{}{}, b.follower.Move(ctx, req.User, req.To)
 }
 
-// checkMayFollow returns an error unless all regions are healthy, and this one has the exemptions that they have.
-func (b *Backend) checkMayFollow(ctx context.Context) error {
-	if err := b.checkHealth(ctx); err != nil {
-		return err
-	}
-	return fanout.Do(ctx, otherRegionsTimeout, b.Region.Peers.Names(), func(ctx context.Context, name string) error {
-		if err := b.Region.Peers.WaitReplicated(ctx, name); err != nil {
-			return fmt.Errorf("%s has not caught up with %s: %w", b.RegionName, name, err)
-		}
-		return nil
-	})
+// Visits returns the verdict on any user, with their visits. The node can be in any region.
+func (c *Client) Visits(ctx context.Context, user string) (Visits, error) {
+	return call[Visits](ctx, c, visitsRoute, userRequest{User: user})
 }
 
-// judgeAgain returns a user if they would move to a region now, and otherwise nil.
-func (b *Backend) judgeAgain(ctx context.Context, req moveUserRequest) (*Roamer, error) {
-	if hasAll, err := b.Region.Peers.HasReconciled(ctx, req.User); err != nil || !hasAll {
-		return nil, err // a recovered log may lack the user's exemption
-	}
-	x, err := b.Region.Moves.Roamer(ctx, req.User)
-	if err != nil {
-		return nil, err
-	}
-	found, err := b.judgeAll(ctx, []*logpb.Roamer{x})
-	if err != nil || len(found) == 0 || found[0].To != req.To || found[0].Stays != "" {
-		return nil, err
-	}
-	return &found[0], nil
-}
-
-// moveRoamer moves a user after their bots: until the user has moved, the next attempt finds the bots again.
-func (b *Backend) moveRoamer(ctx context.Context, r *Roamer) error {
-	for _, bot := range r.bots {
-		if err := b.Region.Moves.MoveUser(ctx, bot, r.To, func(homes.Stage) {}); err != nil {
-			return fmt.Errorf("the move of %s is incomplete: %w", bot, err)
-		}
-	}
-	if err := b.Region.Moves.Follow(ctx, r.record, r.verdict); err != nil {
-		return fmt.Errorf("the move of %s is incomplete: %w", r.User, err)
-	}
-	return nil
+func (b *Backend) visits(ctx context.Context, req userRequest) (Visits, error) {
+	return b.follower.Visits(ctx, req.User)
 }
 
 // exemptRequest says whether a user's home stays where it is.

@@ -14,7 +14,7 @@ import (
 // ServiceBackups is the name of scheduled backups in FollowSettings.Services.
 const ServiceBackups = "scheduled backups"
 
-var offerCall = regioncall.Declare(calls, "follow/offer", (*Backend).offerHere)
+var offerCall = regioncall.Declare(followCalls, "follow/offer", (*Follower).offerHere)
 
 // offer is what a region has for the users whose homes would follow them there.
 type offer struct {
@@ -22,27 +22,27 @@ type offer struct {
 	IsClosed bool     `json:"closed"`
 }
 
-func (b *Backend) offerHere(ctx context.Context, _ struct{}) (offer, error) {
-	isClosed := slices.Contains(b.followSettings.Load().ClosedRegions, b.RegionName)
-	return offer{Services: b.servicesHere(ctx), IsClosed: isClosed}, nil
+func (f *Follower) offerHere(ctx context.Context, _ struct{}) (offer, error) {
+	isClosed := slices.Contains(f.settings.Load().ClosedRegions, f.RegionName)
+	return offer{Services: f.servicesHere(ctx), IsClosed: isClosed}, nil
 }
 
 // servicesHere returns the services of this region. Backups need to be configured only on its voters.
-func (b *Backend) servicesHere(ctx context.Context) []string {
-	services := slices.Clone(b.followSettings.Load().Services)
-	if !slices.Contains(services, ServiceBackups) && b.Report.Region(ctx).Backup != nil {
+func (f *Follower) servicesHere(ctx context.Context) []string {
+	services := slices.Clone(f.settings.Load().Services)
+	if !slices.Contains(services, ServiceBackups) && f.HasBackups(ctx) {
 		return append(services, ServiceBackups)
 	}
 	return services
 }
 
 // whyNotTo returns why no home follows its user from this region to another one, or "". Either region can close it.
-func (b *Backend) whyNotTo(ctx context.Context, region string) string {
+func (f *Follower) whyNotTo(ctx context.Context, region string) string {
 	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
 	defer cancel()
 
-	settings, services := b.followSettings.Load(), b.servicesHere(ctx)
-	o, err := offerCall.In(ctx, b, region, struct{}{})
+	settings, services := f.settings.Load(), f.servicesHere(ctx)
+	o, err := offerCall.In(ctx, f, region, struct{}{})
 	isOffered := func(service string) bool { return slices.Contains(o.Services, service) }
 
 	switch lacking := slices.DeleteFunc(services, isOffered); {

@@ -15,7 +15,7 @@ import (
 // Trouble in any region sends its clients to others, and a move waits for every region. So visits count, and homes
 // follow users, only while all regions are healthy.
 
-var healthCall = regioncall.Declare(calls, "follow/health", (*Backend).checkHealthHere)
+var healthCall = regioncall.Declare(followCalls, "follow/health", (*Follower).checkHealthHere)
 
 const (
 	// settleTime is how long after an outage clients may still arrive in the wrong region.
@@ -26,7 +26,7 @@ const (
 	maxFailedProbes = 1
 )
 
-// healthCache has the latest result of checkHealth.
+// healthCache has the latest result of CheckHealth.
 type healthCache struct {
 	mu        sync.Mutex
 	checkedAt time.Time
@@ -35,20 +35,20 @@ type healthCache struct {
 
 // CountsVisits reports whether connections through other regions say where their users are. It asks the other regions
 // at most once in settleTime.
-func (b *Backend) CountsVisits(ctx context.Context) bool {
-	if b.checkCalm() != nil {
+func (f *Follower) CountsVisits(ctx context.Context) bool {
+	if f.checkCalm() != nil {
 		return false
 	}
 
-	c := &b.health
+	c := &f.health
 	c.mu.Lock()
-	isHealthy, isCurrent := c.isHealthy, time.Since(c.checkedAt) < b.settleTime()
+	isHealthy, isCurrent := c.isHealthy, time.Since(c.checkedAt) < f.settleTime()
 	c.mu.Unlock()
 	if isCurrent {
 		return isHealthy
 	}
 
-	isHealthy = b.checkHealth(ctx) == nil
+	isHealthy = f.CheckHealth(ctx) == nil
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.checkedAt, c.isHealthy = time.Now(), isHealthy
@@ -56,21 +56,21 @@ func (b *Backend) CountsVisits(ctx context.Context) bool {
 }
 
 // settleTime returns the constant, or less if days are short.
-func (b *Backend) settleTime() time.Duration {
-	return min(settleTime, homes.Day(b.followSettings.Load().Period))
+func (f *Follower) settleTime() time.Duration {
+	return min(settleTime, homes.Day(f.settings.Load().Period))
 }
 
 // checkCalm returns an error if this node has noticed an outage, or has only just started.
-func (b *Backend) checkCalm() error {
-	if b.Region.Failovers.CalmFor() < b.settleTime() {
+func (f *Follower) checkCalm() error {
+	if f.Region.Failovers.CalmFor() < f.settleTime() {
 		return errors.New("a region is unreachable, drained or served by its standby, or has only just recovered")
 	}
 	return nil
 }
 
-// checkHealth returns the first reason why a region isn't healthy.
-func (b *Backend) checkHealth(ctx context.Context) error {
-	for _, a := range healthCall.Everywhere(ctx, healthTimeout, b, struct{}{}) {
+// CheckHealth returns the first reason why a region isn't healthy.
+func (f *Follower) CheckHealth(ctx context.Context) error {
+	for _, a := range healthCall.Everywhere(ctx, healthTimeout, f, struct{}{}) {
 		if a.Err != nil {
 			return fmt.Errorf("%s: %w", a.From, a.Err)
 		}
@@ -78,25 +78,25 @@ func (b *Backend) checkHealth(ctx context.Context) error {
 	return nil
 }
 
-func (b *Backend) checkHealthHere(ctx context.Context, _ struct{}) (none struct{}, _ error) {
-	if err := errors.Join(b.checkCalm(), b.Cluster.ClockError()); err != nil {
+func (f *Follower) checkHealthHere(ctx context.Context, _ struct{}) (none struct{}, _ error) {
+	if err := errors.Join(f.checkCalm(), f.ClockError()); err != nil {
 		return none, err
 	}
 
-	for _, sh := range b.Region.Shards() {
+	for _, sh := range f.Region.Shards() {
 		switch bootstrap, err := sh.Bootstrap(ctx); {
 		case err != nil:
 			return none, err
 		case !feature.Roaming.IsIn(bootstrap.GetInUse()):
-			return none, feature.Roaming.MissingIn(b.RegionName)
+			return none, feature.Roaming.MissingIn(f.RegionName)
 		case bootstrap.GetNewUsersHome() != "":
 			return none, errors.New("it is being emptied")
 		}
 	}
 
 	// Links can work while a load balancer or all edge nodes are down.
-	failed, err := b.Latency.FailedProbes(ctx, probesWithin)
-	for _, region := range b.Links.Names() {
+	failed, err := f.FailedProbes(ctx)
+	for _, region := range f.Links.Names() {
 		if failed[region] > maxFailedProbes {
 			return none, fmt.Errorf("its probes of %s fail", region)
 		}

@@ -2,14 +2,10 @@ package admin
 
 import (
 	"context"
-	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"time"
-
-	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -23,14 +19,12 @@ const (
 	roundsPerDay = 24
 	// movesPerRound is how many users of a shard move in one round, and ParallelFollows how many at the same time.
 	movesPerRound, ParallelFollows = 200, 8
-	// followActor is the author of the job's audit entries.
-	followActor = "homes.follow_users"
 )
 
-// FollowUsers expires visits and, if the setting is on, moves users to the regions through which they connect. It
-// works on the shards that this node leads, until ctx is done.
-func (b *Backend) FollowUsers(ctx context.Context, jobs *job.Runner) {
-	interval := max(homes.Day(b.followSettings.Load().Period)/roundsPerDay, time.Second).Truncate(time.Second)
+// Run expires visits and, if the setting is on, moves users to the regions through which they connect. It works
+// on the shards that this node leads, until ctx is done.
+func (f *Follower) Run(ctx context.Context, jobs *job.Runner) {
+	interval := max(homes.Day(f.settings.Load().Period)/roundsPerDay, time.Second).Truncate(time.Second)
 	j := job.Job{
 		Name:       "follow_users",
 		Failure:    "cannot move homes to their users: retrying",
@@ -39,36 +33,36 @@ func (b *Backend) FollowUsers(ctx context.Context, jobs *job.Runner) {
 		MaxBackoff: min(interval, 5*time.Minute),
 	}
 
-	jobs.Leadership.RunPerShard(ctx, len(b.Region.Shards()), func(ctx context.Context, number int) {
+	jobs.Leadership.RunPerShard(ctx, len(f.Region.Shards()), func(ctx context.Context, number int) {
 		var movedAt time.Time // a failed round is repeated early, but its moves wait for the next one
 		jobs.Run(ctx, j, func(ctx context.Context) error {
-			due, err := b.sweepRoamers(ctx, number)
+			due, err := f.sweepRoamers(ctx, number)
 			if err != nil || len(due) == 0 || time.Since(movedAt) < interval/2 {
 				return err
 			}
 			movedAt = time.Now()
-			return b.followAll(ctx, due)
+			return f.followAll(ctx, due)
 		}, "shard", number)
 	})
 }
 
 // sweepRoamers expires the visits of a shard's users, and returns those who move in this round.
-func (b *Backend) sweepRoamers(ctx context.Context, number int) (due []Roamer, err error) {
-	settings := b.followSettings.Load()
+func (f *Follower) sweepRoamers(ctx context.Context, number int) (due []Roamer, err error) {
+	settings := f.settings.Load()
 	for after, more := "", true; more; more = after != "" {
 		var records []*logpb.Roamer
-		if records, after, err = b.Region.Moves.Roamers(ctx, number, after); errors.Is(err, shard.ErrUnsupported) {
+		if records, after, err = f.Region.Moves.Roamers(ctx, number, after); errors.Is(err, shard.ErrUnsupported) {
 			return nil, nil // the leadership has passed to an earlier version
 		} else if err != nil {
 			return nil, err
 		}
 
-		if err := b.Region.Moves.ExpireVisits(ctx, records, settings.Period, b.Now()); err != nil {
+		if err := f.Region.Moves.ExpireVisits(ctx, records, settings.Period, f.Now()); err != nil {
 			return nil, err
 		}
 
 		if settings.IsOn && len(due) < movesPerRound {
-			found, err := b.dueAmong(ctx, records)
+			found, err := f.dueAmong(ctx, records)
 			if err != nil {
 				return nil, err
 			}
@@ -81,8 +75,8 @@ func (b *Backend) sweepRoamers(ctx context.Context, number int) (due []Roamer, e
 }
 
 // dueAmong returns the users who would move, unless they are online and can wait.
-func (b *Backend) dueAmong(ctx context.Context, records []*logpb.Roamer) ([]Roamer, error) {
-	roamers, err := b.judgeAll(ctx, records)
+func (f *Follower) dueAmong(ctx context.Context, records []*logpb.Roamer) ([]Roamer, error) {
+	roamers, err := f.judgeAll(ctx, records)
 	roamers = slices.DeleteFunc(roamers, func(r Roamer) bool { return r.Stays != "" })
 	if err != nil || len(roamers) == 0 {
 		return nil, err
@@ -91,24 +85,24 @@ func (b *Backend) dueAmong(ctx context.Context, records []*logpb.Roamer) ([]Roam
 	for i, r := range roamers {
 		users[i] = r.User
 	}
-	isOnline, err := b.Presence.Online(ctx, users)
+	isOnline, err := f.Online(ctx, users)
 	return slices.DeleteFunc(roamers, func(r Roamer) bool { return isOnline[r.User] && !r.verdict.IsOverdue }), err
 }
 
 // followAll moves users, a few at a time. It stops once the setting is off or a region is unhealthy. A user whose move
 // fails doesn't hold up the others.
-func (b *Backend) followAll(ctx context.Context, due []Roamer) (failure error) {
+func (f *Follower) followAll(ctx context.Context, due []Roamer) (failure error) {
 	for some := range slices.Chunk(due, ParallelFollows) {
-		if !b.followSettings.Load().IsOn {
+		if !f.settings.Load().IsOn {
 			break
 		}
-		if err := b.checkMayFollow(ctx); err != nil {
-			b.Logger.Debug("homes do not follow users now", "err", err)
+		if err := f.checkMayFollow(ctx); err != nil {
+			f.Logger.Debug("homes do not follow users now", "err", err)
 			break
 		}
 
 		move := func(ctx context.Context, r Roamer) (struct{}, error) {
-			return struct{}{}, b.followAudited(ctx, moveUserRequest{User: r.User, To: r.To})
+			return struct{}{}, f.followAudited(ctx, r.User, r.To)
 		}
 		for _, a := range fanout.Each(ctx, followTimeout, some, move) {
 			if a.Err != nil && failure == nil {
@@ -122,36 +116,17 @@ func (b *Backend) followAll(ctx context.Context, due []Roamer) (failure error) {
 }
 
 // followAudited moves a user who still would, between two writes to the audit log. Nobody moves without the first.
-func (b *Backend) followAudited(ctx context.Context, req moveUserRequest) error {
-	r, err := b.judgeAgain(ctx, req)
+func (f *Follower) followAudited(ctx context.Context, user, to string) error {
+	r, err := f.judgeAgain(ctx, user, to)
 	if err != nil || r == nil {
 		return err
 	}
 
-	request, _ := json.Marshal(req) // strings can't fail
-	entry := &logpb.AuditEntry{
-		Time:    b.Now().UnixMicro(),
-		Id:      rand.Text()[:16],
-		Region:  b.RegionName,
-		Node:    b.Node,
-		Who:     followActor,
-		Action:  followRoute.path,
-		Request: string(request),
-	}
-	finished := proto.CloneOf(entry)
-	if err := b.writeAudit(ctx, entry, otherRegionsTimeout); err != nil {
-		return fmt.Errorf("write the audit log: %w", err)
-	}
-
-	finished.IsFinished = true
-	if err = b.moveRoamer(ctx, r); err != nil {
-		finished.Error = auditText(err.Error())
-	} else {
-		b.Logger.Info("moved a user to the region through which they connect", "user", r.User, "home", r.To)
-	}
-
-	if b.writeAudit(ctx, finished, otherRegionsTimeout) != nil {
-		b.writeAuditLater(finished)
-	}
-	return err
+	return f.Audit(ctx, user, to, func() error {
+		if err := f.moveRoamer(ctx, r); err != nil {
+			return err
+		}
+		f.Logger.Info("moved a user to the region through which they connect", "user", r.User, "home", r.To)
+		return nil
+	})
 }

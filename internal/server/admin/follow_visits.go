@@ -8,10 +8,12 @@ import (
 	"github.com/parley-chat/parley/internal/server/regioncall"
 )
 
-var (
-	visitsRoute = route{"/users/visits", readAccess, operatorsOnly, jsonHandler((*Backend).visits)}
-	visitsCall  = regioncall.Declare(calls, "follow/visits", (*Backend).visitsHere)
-)
+var visitsCall = regioncall.Declare(followCalls, "follow/visits", (*Follower).visitsHere)
+
+// visitsRequest names the user of visitsCall.
+type visitsRequest struct {
+	User string `json:"user"`
+}
 
 // visitsTimeout bounds the wait for a user's home, which asks the other regions in turn.
 const visitsTimeout = 4 * healthTimeout
@@ -23,7 +25,7 @@ type Visits struct {
 
 	Home   string  `json:"home"`
 	Visits []Visit `json:"visits"`           // the oldest first
-	Paused string  `json:"paused,omitempty"` // as in Roamers
+	Paused string  `json:"paused,omitempty"` // why visits don't count now, and nobody moves
 }
 
 // Visit says that a user was connected through a region on a day.
@@ -33,31 +35,27 @@ type Visit struct {
 	IsDiverted bool      `json:"diverted,omitempty"` // it can prevent a move, but doesn't count toward one
 }
 
-// Visits returns the verdict on any user, with their visits. The node can be in any region.
-func (c *Client) Visits(ctx context.Context, user string) (Visits, error) {
-	return call[Visits](ctx, c, visitsRoute, userRequest{User: user})
-}
-
-func (b *Backend) visits(ctx context.Context, req userRequest) (Visits, error) {
+// Visits returns the verdict on a user of any region, with their visits.
+func (f *Follower) Visits(ctx context.Context, user string) (Visits, error) {
 	ctx, cancel := context.WithTimeout(ctx, visitsTimeout)
 	defer cancel()
-	home, err := b.HomeOf(ctx, req.User)
+	home, err := f.HomeOf(ctx, user)
 	if err != nil {
 		return Visits{}, err
 	}
-	all, err := visitsCall.In(ctx, b, home, req)
+	all, err := visitsCall.In(ctx, f, home, visitsRequest{User: user})
 	if err != nil {
-		return all, fmt.Errorf("ask %s, the home region of %s: %w", home, req.User, err)
+		return all, fmt.Errorf("ask %s, the home region of %s: %w", home, user, err)
 	}
 	return all, nil
 }
 
-func (b *Backend) visitsHere(ctx context.Context, req userRequest) (Visits, error) {
-	all := Visits{Home: b.RegionName, Visits: []Visit{}}
-	if err := b.checkHealth(ctx); err != nil {
+func (f *Follower) visitsHere(ctx context.Context, req visitsRequest) (Visits, error) {
+	all := Visits{Home: f.RegionName, Visits: []Visit{}}
+	if err := f.CheckHealth(ctx); err != nil {
 		all.Paused = err.Error()
 	}
-	x, err := b.Region.Moves.Roamer(ctx, req.User)
+	x, err := f.Region.Moves.Roamer(ctx, req.User)
 	if err != nil {
 		return all, err
 	}
@@ -65,6 +63,6 @@ func (b *Backend) visitsHere(ctx context.Context, req userRequest) (Visits, erro
 		day := time.UnixMilli(v.GetDay()).UTC()
 		all.Visits = append(all.Visits, Visit{Day: day, Region: v.GetRegion(), IsDiverted: v.GetIsDiverted()})
 	}
-	all.Roamer, err = b.newJudge().judge(ctx, x)
+	all.Roamer, err = f.newJudge().judge(ctx, x)
 	return all, err
 }

@@ -18,6 +18,7 @@ func (b *Backend) RegionCalls() regioncall.Handlers {
 	calls.AddTo(handlers, b)
 	b.exporter.AddCallsTo(handlers)
 	b.importer.AddCallsTo(handlers)
+	b.follower.AddCallsTo(handlers)
 	return handlers
 }
 

@@ -19,8 +19,8 @@ func adminPart(n *Node) part {
 		},
 		start: func(context.Context) error {
 			n.admin = n.adminBackend()
-			n.admin.SetFollowSettings(followSettingsOf(n.cfg))
 			n.admin.Start()
+			n.admin.Follower().SetSettings(followSettingsOf(n.cfg))
 			return nil
 		},
 		run: func(ctx context.Context) {

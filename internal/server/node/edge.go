@@ -71,7 +71,7 @@ func edgePart(n *Node) part {
 			s.SendHook = n.sendHookStatus
 		},
 		run: func(ctx context.Context) {
-			n.edge.RecordSeen(ctx, homes.Day(n.cfg.Homes.Period), n.admin.CountsVisits)
+			n.edge.RecordSeen(ctx, homes.Day(n.cfg.Homes.Period), n.admin.Follower().CountsVisits)
 		},
 		reload: func(r *reload) {
 			n.setRules(rulesOf(r.next, r.loaded))

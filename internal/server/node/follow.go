@@ -12,11 +12,11 @@ import (
 // followPart lets the homes of the users in the shards that this node leads follow them.
 func followPart(n *Node) part {
 	return part{
-		run: func(ctx context.Context) { n.admin.FollowUsers(ctx, n.jobs) },
+		run: func(ctx context.Context) { n.admin.Follower().Run(ctx, n.jobs) },
 		reload: func(r *reload) {
 			inUse, next := &r.inUse.Homes, r.next.Homes
 			inUse.FollowUsers, inUse.ClosedRegions = next.FollowUsers, next.ClosedRegions
-			n.admin.SetFollowSettings(followSettingsOf(r.inUse)) // earlier parts have reloaded the other settings
+			n.admin.Follower().SetSettings(followSettingsOf(r.inUse)) // earlier parts have reloaded the other settings
 			r.claim("homes.follow_users", "homes.closed_regions")
 		},
 	}
