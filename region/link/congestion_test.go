@@ -56,21 +56,27 @@ func TestStatusExplainsALateResponse(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
-				askAt := time.Now().Add(10 * time.Second)
+				askAt := time.Now().Add(20 * time.Second) // a test of the packet size takes over 10 s
 				w := newDetourWorld(t, us, eu)
 				w.start(us, 0)
 				w.start(eu, 0, func(_ transport.Identity, _ string, request any) error {
+					if q, isProbe := request.(*linkpb.ProbeRequest); isProbe && len(q.GetPadding()) > 0 {
+						<-t.Context().Done()
+					}
 					q, isGreeting := request.(*linkpb.GreetRequest)
 					if isGreeting && (q.GetLastRows() || time.Since(askAt) > c.greetsFor) {
 						<-t.Context().Done()
 					}
 					return nil
 				})
-				time.Sleep(time.Until(askAt)) // virtual time
 				conn := w.nodes[us].allPeers()[eu].conn
-				conn.direct.dropsLargePackets.Store(c.dropsLargePackets)
+				if c.dropsLargePackets {
+					conn.Route().NoteStall()
+				}
+				time.Sleep(time.Until(askAt)) // virtual time
+				require.Equal(t, c.dropsLargePackets, conn.DirectDropsLargePackets())
 				if c.isLoaded {
-					conn.pace.NoteLoad()
+					conn.Pace().NoteLoad()
 				}
 
 				ctx, cancel := context.WithTimeout(t.Context(), time.Second)
@@ -78,7 +84,7 @@ func TestStatusExplainsALateResponse(t *testing.T) {
 				s := w.nodes[us].Statuses(ctx)[0]
 				require.EqualError(t, s.Err, c.want)
 				require.Equal(t, c.want == errLagUnknown.Error(), s.IsCongested)
-				require.Equal(t, s.IsCongested, conn.pace.isCongested(), "what routing is told")
+				require.Equal(t, s.IsCongested, conn.Pace().IsCongested(), "what routing is told")
 			})
 		})
 	}

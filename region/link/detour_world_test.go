@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/certs"
@@ -26,6 +24,16 @@ import (
 // The regions of a detourWorld. The round trips are 70 ms from us to eu, and 306 ms through ap.
 const us, eu, ap, sa = "us-east", "eu-west", "ap-south", "sa-east"
 
+// The times that routing promises.
+const (
+	holdTime     = 10 * time.Second // for which a direct link must be good before traffic returns to it
+	searchTime   = 5 * time.Second  // between two searches for a faster path
+	drainTime    = time.Minute      // for which calls may continue on a replaced route
+	spreadTime   = 3 * time.Second  // within which relays leave a replaced route
+	alertTime    = 10 * time.Second // after which a link may go quiet
+	quietProbing = 30 * time.Second // between the probes of a quiet link
+)
+
 // detourWorld has regions without logs, with mutual TLS and the delays of real regions. It needs virtual time.
 type detourWorld struct {
 	*wan.WAN
@@ -35,7 +43,8 @@ type detourWorld struct {
 	nodes     map[string]*detourNode // the first node of each region
 
 	mu      sync.Mutex
-	detours []string // all that have begun, as "from to via"
+	detours []string          // all that have begun, as "from to via"
+	dials   map[[2]string]int // by the dialing region and the address
 }
 
 // detourNode is a node that echoes the frames of roaming clients.
@@ -45,6 +54,18 @@ type detourNode struct {
 	stop    func()
 
 	isCutOff atomic.Bool
+}
+
+// watchedNetwork calls onDial before each dial.
+type watchedNetwork struct {
+	transport.Network
+
+	onDial func(address string)
+}
+
+func (n watchedNetwork) Dial(ctx context.Context, address string) (net.Conn, error) {
+	n.onDial(address)
+	return n.Network.Dial(ctx, address)
 }
 
 func (*detourNode) ServeRoaming(c *RoamingClient) {
@@ -63,6 +84,7 @@ func newDetourWorld(t *testing.T, regions ...string) *detourWorld {
 	w := &detourWorld{
 		WAN: wan.New(transporttest.NewMemory(), table, wan.Config{}), t: t, dir: t.TempDir(),
 		addresses: make(map[string][]string), nodes: make(map[string]*detourNode),
+		dials: make(map[[2]string]int),
 	}
 	t.Cleanup(func() { require.NoError(t, w.Close()) })
 	for _, name := range regions {
@@ -87,7 +109,12 @@ func (w *detourWorld) settle() { time.Sleep(7 * time.Second) } // virtual time
 // start starts a node of a region, by the index of its address.
 func (w *detourWorld) start(name string, index int, checks ...rpc.Check) *detourNode {
 	t, at := w.t, func(file string) string { return filepath.Join(w.dir, file) }
-	network, err := transport.TLS(w.Region(name), transport.TLSConfig{
+	countDial := func(address string) {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.dials[[2]string{name, address}]++
+	}
+	network, err := transport.TLS(watchedNetwork{w.Region(name), countDial}, transport.TLSConfig{
 		CAFile: at("ca.pem"), CertFile: at(name + ".pem"), KeyFile: at(name + ".key"),
 	})
 	require.NoError(t, err)
@@ -133,19 +160,18 @@ func (w *detourWorld) linksOf(name string) map[string][]string {
 	return links
 }
 
-// asReleased makes a node answer like a version without detours.
-func asReleased(_ transport.Identity, method string, _ any) error {
-	if method == linkpb.Detour_Probe_FullMethodName || method == linkpb.Detour_Tunnel_FullMethodName {
-		return status.Error(codes.Unimplemented, "unknown service")
-	}
-	return nil
-}
-
 // begunDetours returns the detours that have begun so far.
 func (w *detourWorld) begunDetours() []string {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.detours
+}
+
+// countDials returns how often a region has dialed an address so far.
+func (w *detourWorld) countDials(from, address string) int {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.dials[[2]string{from, address}]
 }
 
 // call makes a request to another region, as files and presence do.
@@ -177,13 +203,4 @@ func (w *detourWorld) reaches(via string, limit time.Duration) time.Duration {
 		return w.nodes[us].Via(eu) == via && w.nodes[eu].Via(us) == via &&
 			w.call(us, eu, time.Second) == nil && w.call(eu, us, time.Second) == nil
 	})
-}
-
-// tunnel asks ap for a tunnel on behalf of us.
-func (w *detourWorld) tunnel(q *linkpb.TunnelRequest) (net.Conn, error) {
-	conn, err := dialTunnel(w.t.Context(), w.nodes[us].allPeers()[ap].conn.direct.conn, q, "test")
-	if err == nil {
-		w.t.Cleanup(func() { _ = conn.Close() })
-	}
-	return conn, err
 }

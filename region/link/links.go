@@ -11,8 +11,6 @@ import (
 	"sync"
 	"time"
 
-	"golang.org/x/sync/semaphore"
-
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock"
@@ -48,17 +46,13 @@ type Config struct {
 
 // Links holds a region's connections to all other regions.
 type Links struct {
-	cfg         Config
-	attention   *attention
-	searches    *semaphore.Weighted // counts up to maxSearches
-	packetTests *semaphore.Weighted // counts up to maxPacketTests
-	loss        transport.LossMeter
+	cfg    Config
+	routes *Table // has the same regions as peers
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
 	leadership shard.LeadershipFunc
 	peers      map[string]*peer // by region; the map is replaced as a whole, and never changed
-	detours    Detours
 	closed     bool
 
 	setting    sync.Mutex          // held while peers are replaced; taken before mu
@@ -77,13 +71,13 @@ func New(cfg Config) (*Links, error) {
 		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
 
-	l := &Links{
-		cfg:         cfg,
-		detours:     cfg.Detours,
-		attention:   newAttention(),
-		searches:    semaphore.NewWeighted(maxSearches),
-		packetTests: semaphore.NewWeighted(maxPacketTests),
-	}
+	routes := NewTable(Options{
+		Network:  cfg.Network,
+		Detours:  cfg.Detours,
+		OnDetour: cfg.OnDetour,
+		Logger:   cfg.Logger,
+	})
+	l := &Links{cfg: cfg, routes: routes}
 	if err := l.SetAddresses(cfg.Peers); err != nil {
 		return nil, errors.Join(err, l.Close())
 	}
@@ -97,6 +91,7 @@ func (l *Links) Follow(r *region.Region, leadership shard.LeadershipFunc) {
 	defer l.mu.Unlock()
 	l.region = r
 	l.leadership = leadership
+	l.routes.SetRegion(r.Name())
 	for _, p := range l.peers {
 		p.follow(r, leadership)
 	}
@@ -122,37 +117,31 @@ func (l *Links) replacePeers(addresses map[string][]string) (removed []*peer, er
 		return nil, shard.ErrUnavailable
 	}
 
-	peers := make(map[string]*peer, len(addresses))
-	var added []*peer
-	for name, peerAddresses := range addresses {
+	routers, err := l.routes.SetAddresses(addresses)
+	if err != nil {
+		return nil, err
+	}
+
+	peers := make(map[string]*peer, len(routers))
+	for name, router := range routers {
 		peers[name] = l.peers[name]
 		if peers[name] != nil {
 			continue
 		}
 
-		p, err := newPeer(name, peerAddresses, l)
-		if err != nil {
-			return added, err
+		peers[name] = newPeer(name, router, l)
+		if l.region != nil {
+			peers[name].follow(l.region, l.leadership)
 		}
-		peers[name] = p
-		added = append(added, p)
 	}
 
-	for _, p := range added {
-		if l.region != nil {
-			p.follow(l.region, l.leadership)
-		}
-	}
 	for name, p := range l.peers {
-		if peers[name] != nil {
-			p.conn.setAddresses(addresses[name])
-		} else {
+		if peers[name] == nil {
 			removed = append(removed, p)
 		}
 	}
 
 	l.peers = peers
-	l.attention.hasManyLinks.Store(len(peers) > maxAlertLinks)
 	return removed, nil
 }
 
@@ -188,7 +177,7 @@ func (l *Links) Clocks(ctx context.Context) (all []clock.Offset) {
 
 func closeAll(peers []*peer) error {
 	for _, p := range peers {
-		p.cancel() // so that the links close in parallel
+		p.conn.Stop() // so that the links close in parallel
 	}
 	var errs []error
 	for _, p := range peers {
@@ -222,7 +211,7 @@ func (l *Links) IsUnreachable(region string) bool {
 // IsCongested reports whether a request to a region would wait behind a backlog.
 func (l *Links) IsCongested(region string) bool {
 	p := l.allPeers()[region]
-	return p != nil && p.conn.pace.isCongested()
+	return p != nil && p.conn.Pace().IsCongested()
 }
 
 // Close ends all links.
@@ -230,6 +219,7 @@ func (l *Links) Close() error {
 	l.mu.Lock()
 	removed := slices.Collect(maps.Values(l.peers))
 	l.peers = nil
+	l.routes.Clear()
 	l.closed = true
 	l.mu.Unlock()
 	return closeAll(removed)
@@ -387,7 +377,7 @@ func (l *Links) Info(name string) peers.Info {
 		return peers.Info{}
 	}
 
-	reroutedAt := p.conn.reroutedAt()
+	reroutedAt := p.conn.ReroutedAt()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	info := p.info

@@ -137,7 +137,7 @@ func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkp
 // takeLostEvents fills the gaps of a complete conversation from a former home, or from all regions if that is "". It
 // reports whether the conversation is still complete, because the events may arrive without their content.
 func (s *Service) takeLostEvents(ctx context.Context, formerHome string, conv event.Conv) (bool, error) {
-	links := s.tunnels.links.Load()
+	links := s.links.Load()
 	if links == nil {
 		return false, fmt.Errorf("%w: this node is starting", shard.ErrUnavailable)
 	}

@@ -27,8 +27,6 @@ const (
 	quietAfter = 10 * time.Second
 	// quietProbeInterval replaces probeInterval on a quiet link. It keeps round trips and offers of detours current.
 	quietProbeInterval = 30 * time.Second
-	// sparseHeartbeat is how often a region with many links confirms that an idle feed works. It is below maxSilence.
-	sparseHeartbeat = 3 * time.Second
 )
 
 // attention is the state that the paces of a node's links share. It is safe for concurrent use.
@@ -39,19 +37,19 @@ type attention struct {
 	haste float64
 
 	mu       sync.Mutex
-	suspects map[*pace]time.Time // when each was last suspected
+	suspects map[*Pace]time.Time // when each was last suspected
 }
 
 func newAttention() *attention {
-	return &attention{haste: 1 - rand.Float64()/4, suspects: make(map[*pace]time.Time)} //nolint:gosec // jitter
+	return &attention{haste: 1 - rand.Float64()/4, suspects: make(map[*Pace]time.Time)} //nolint:gosec // jitter
 }
 
 // admit reports whether a suspect may be alert.
-func (a *attention) admit(p *pace) bool {
+func (a *attention) admit(p *Pace) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 
-	maps.DeleteFunc(a.suspects, func(other *pace, at time.Time) bool {
+	maps.DeleteFunc(a.suspects, func(other *Pace, at time.Time) bool {
 		return other == p || time.Since(at) >= quietAfter
 	})
 	if len(a.suspects) >= maxAlertLinks {
@@ -62,8 +60,8 @@ func (a *attention) admit(p *pace) bool {
 	return true
 }
 
-// pace decides whether a link is alert or quiet. It is safe for concurrent use.
-type pace struct {
+// Pace decides whether a link is alert or quiet. It is safe for concurrent use.
+type Pace struct {
 	congestion
 
 	node *attention
@@ -75,20 +73,20 @@ type pace struct {
 	alerted   chan struct{} // closed to end the quiet waits; nil while there are none
 }
 
-func newPace(node *attention) *pace {
-	return &pace{node: node, congestion: congestion{noted: make(chan struct{}, 1)}}
+func newPace(node *attention) *Pace {
+	return &Pace{node: node, congestion: congestion{noted: make(chan struct{}, 1)}}
 }
 
 // Alert keeps the link alert for quietAfter.
-func (p *pace) Alert() {
+func (p *Pace) Alert() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.alertedAt = time.Now()
 	p.wakeLocked()
 }
 
-// pin sets whether the link stays alert whatever happens.
-func (p *pace) pin(isPinned bool) {
+// Pin sets whether the link stays alert whatever happens.
+func (p *Pace) Pin(isPinned bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.isPinned = isPinned
@@ -99,7 +97,7 @@ func (p *pace) pin(isPinned bool) {
 
 // Suspect implements rpc.Pace. It is called after a failure or a slow probe, and calls Alert, or only refresh if too
 // many links are already suspect.
-func (p *pace) Suspect() {
+func (p *Pace) Suspect() {
 	if p.node.admit(p) {
 		p.Alert()
 	} else {
@@ -108,7 +106,7 @@ func (p *pace) Suspect() {
 }
 
 // refresh triggers a single probe of a quiet link, at most once per searchPause.
-func (p *pace) refresh() {
+func (p *Pace) refresh() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if time.Since(p.wokenAt) >= searchPause {
@@ -116,7 +114,7 @@ func (p *pace) refresh() {
 	}
 }
 
-func (p *pace) wakeLocked() {
+func (p *Pace) wakeLocked() {
 	if p.alerted != nil {
 		close(p.alerted)
 		p.alerted = nil
@@ -125,19 +123,19 @@ func (p *pace) wakeLocked() {
 }
 
 // IsQuiet implements rpc.Pace.
-func (p *pace) IsQuiet() bool {
+func (p *Pace) IsQuiet() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.isQuietLocked()
 }
 
-func (p *pace) isQuietLocked() bool {
+func (p *Pace) isQuietLocked() bool {
 	return p.node.hasManyLinks.Load() && !p.isPinned && time.Since(p.alertedAt) >= quietAfter
 }
 
-// wait waits for the next tick of the alert or the quiet interval, depending on the link's state. Alert and refresh cut
+// Wait waits for the next tick of the alert or the quiet interval, depending on the link's state. Alert and refresh cut
 // a quiet wait short.
-func (p *pace) wait(ctx context.Context, alert, quiet time.Duration) (wasQuiet bool) {
+func (p *Pace) Wait(ctx context.Context, alert, quiet time.Duration) (wasQuiet bool) {
 	var alerted <-chan struct{}
 	interval := alert
 	p.mu.Lock()

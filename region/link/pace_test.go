@@ -13,17 +13,23 @@ import (
 // startManyRegions starts more regions than keep all links alert, and waits until the links are quiet.
 func startManyRegions(t *testing.T) *detourWorld {
 	w := startDetourWorld(t, us, eu, ap, "ap-east", "ap-northeast", "au-southeast")
-	time.Sleep(roundTripSamples * searchPause) // virtual time
-	require.True(t, w.nodes[us].allPeers()[eu].conn.pace.IsQuiet())
+	time.Sleep(14 * time.Second) // virtual time, for the seven probes that measure a link
+	require.True(t, w.nodes[us].allPeers()[eu].conn.Pace().IsQuiet())
 	return w
 }
 
 // idleBytes returns the traffic on the connection from us to eu in five minutes.
 func (w *detourWorld) idleBytes() uint64 {
-	meter := w.nodes[us].allPeers()[eu].conn.meter
-	before := meter.sent.Load() + meter.received.Load()
+	w.nodes[us].TakeTraffic()
 	time.Sleep(5 * time.Minute) // virtual time
-	return meter.sent.Load() + meter.received.Load() - before
+
+	var sum uint64
+	for _, traffic := range w.nodes[us].TakeTraffic() {
+		if traffic.GetFrom() == eu || traffic.GetTo() == eu {
+			sum += traffic.GetBytes()
+		}
+	}
+	return sum
 }
 
 func TestAQuietLinkSendsLittleAndStaysUp(t *testing.T) {
@@ -31,11 +37,10 @@ func TestAQuietLinkSendsLittleAndStaysUp(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) { alert = startDetourWorld(t, us, eu, ap).idleBytes() })
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := startManyRegions(t)
-		addresses := w.nodes[us].allPeers()[eu].conn.direct.addresses
+		dials := w.countDials(us, eu+":1")
+		require.Positive(t, dials)
 		require.Less(t, w.idleBytes(), alert/2)
-		addresses.mu.Lock()
-		defer addresses.mu.Unlock()
-		require.Greater(t, time.Since(addresses.connectedAt), 5*time.Minute)
+		require.Equal(t, dials, w.countDials(us, eu+":1"), "the connection lasts")
 		require.Empty(t, w.begunDetours())
 	})
 }
@@ -48,12 +53,12 @@ func TestAQuietLinkTakesADetourWithinEightSeconds(t *testing.T) {
 			require.NoError(t, w.Cut(us, eu))
 			t.Log(w.within(8*time.Second, "a detour", func() bool { return w.nodes[us].Via(eu) != "" }))
 
-			time.Sleep(2 * quietAfter) // virtual time
+			time.Sleep(2 * alertTime) // virtual time
 			require.NoError(t, w.call(us, eu, time.Second))
-			require.False(t, w.nodes[us].allPeers()[eu].conn.pace.IsQuiet(), "a detour is watched closely")
+			require.False(t, w.nodes[us].allPeers()[eu].conn.Pace().IsQuiet(), "a detour is watched closely")
 			w.ResetAll()
-			w.reaches("", minHold+10*time.Second)
-			w.within(2*quietAfter+routeDrainTime, "a quiet link", w.nodes[us].allPeers()[eu].conn.pace.IsQuiet)
+			w.reaches("", holdTime+10*time.Second)
+			w.within(2*alertTime+drainTime, "a quiet link", w.nodes[us].allPeers()[eu].conn.Pace().IsQuiet)
 		})
 	}
 }
@@ -64,7 +69,7 @@ func TestARelayedFrameMakesItsLinkAlert(t *testing.T) {
 		relay, err := w.nodes[us].Relay(t.Context(), eu, EntryPoint{}, []byte("hello"))
 		require.NoError(t, err)
 		defer relay.Close()
-		time.Sleep(2 * quietAfter) // virtual time
+		time.Sleep(2 * alertTime) // virtual time
 		require.NoError(t, relay.Send([]byte("ping")))
 		for range 2 {
 			_, err = relay.Receive()
@@ -76,64 +81,11 @@ func TestARelayedFrameMakesItsLinkAlert(t *testing.T) {
 	})
 }
 
-func TestOldOffersOfQuietLinksDoNotHideADetour(t *testing.T) {
-	for phase := range 4 { // of the pings and greetings
-		clocktest.Bubble(t, func(t *testing.T) {
-			w := startManyRegions(t)
-			time.Sleep(time.Duration(phase) * 1300 * time.Millisecond) // virtual time
-			router, offers := w.nodes[us].allPeers()[eu].conn, w.nodes[us].detoursTo(eu)
-			require.Len(t, offers, maxRacingDetours+1)
-			router.pace.Alert() // like the link between a region and its standby
-			require.NoError(t, w.Cut(us, eu))
-			for _, d := range offers[:maxRacingDetours] {
-				require.NoError(t, w.Cut(d.via.to, eu))
-			}
-			time.Sleep(2 * time.Second) // virtual time
-			w.within(8*time.Second, "the slowest detour, in the second search", func() bool {
-				if router.route().via == "" {
-					require.Zero(t, time.Since(router.reroutedAt()), "a standby has to wait")
-				}
-				return router.route().via == offers[maxRacingDetours].via.to
-			})
-		})
-	}
-}
-
-func TestASlowProbeMakesItsLinkAlert(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		w := startManyRegions(t)
-		require.NoError(t, w.SetDelay(us, eu, 250*time.Millisecond))
-		pace := w.nodes[us].allPeers()[eu].conn.pace
-		w.within(quietProbeInterval+time.Second, "an alert link", func() bool { return !pace.IsQuiet() })
-	})
-}
-
-func TestANodeWhoseLinksAllLookSlowWatchesOnlySome(t *testing.T) {
-	clocktest.Bubble(t, func(t *testing.T) {
-		w := startManyRegions(t)
-		for name := range w.nodes[us].allPeers() {
-			require.NoError(t, w.SetDelay(us, name, 400*time.Millisecond))
-		}
-		most := 0
-		for range 2 * quietProbeInterval / time.Second {
-			time.Sleep(time.Second) // virtual time
-			alert := 0
-			for _, p := range w.nodes[us].allPeers() {
-				if !p.conn.pace.IsQuiet() {
-					alert++
-				}
-			}
-			most = max(most, alert)
-		}
-		require.Equal(t, maxAlertLinks, most)
-	})
-}
-
 func TestMoreBrokenLinksThanAreWatchedAllTakeDetours(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		cut := []string{eu, ap, "ap-east", "ap-northeast", "au-southeast"}
 		w := startDetourWorld(t, append([]string{us, "us-west"}, cut...)...)
-		time.Sleep(quietAfter) // virtual time
+		time.Sleep(alertTime) // virtual time
 		for _, name := range cut {
 			require.NoError(t, w.Cut(us, name))
 		}
@@ -147,7 +99,7 @@ func TestMoreBrokenLinksThanAreWatchedAllTakeDetours(t *testing.T) {
 			}
 		}
 		w.ResetAll()
-		w.within(minHold+2*quietProbeInterval, "the direct links", func() bool {
+		w.within(holdTime+2*quietProbing, "the direct links", func() bool {
 			return !slices.ContainsFunc(cut, func(name string) bool { return w.nodes[us].Via(name) != "" })
 		})
 	})

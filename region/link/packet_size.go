@@ -32,6 +32,11 @@ const (
 	packetsDropped
 )
 
+// DirectDropsLargePackets reports whether the direct link answers, but drops large packets.
+func (r *Router) DirectDropsLargePackets() bool {
+	return r.direct.dropsLargePackets.Load() && !r.direct.addresses.isUnreachable()
+}
+
 // noteStall asks for a test of the packet size, if the path is the direct link.
 func (p *path) noteStall() {
 	select {
@@ -41,7 +46,7 @@ func (p *path) noteStall() {
 }
 
 // watchPacketSize tests the direct link after each stall, and for as long as it drops large packets, until ctx ends.
-func (r *router) watchPacketSize(ctx context.Context) {
+func (r *Router) watchPacketSize(ctx context.Context) {
 	for ; ctx.Err() == nil; retry.Sleep(ctx, packetTestPause) {
 		wasDropping := r.direct.dropsLargePackets.Load()
 		if !wasDropping {
@@ -73,11 +78,11 @@ func (r *router) watchPacketSize(ctx context.Context) {
 }
 
 // testPacketSize sends a padded probe on one new connection, and ordinary probes on a second connection meanwhile.
-func (r *router) testPacketSize(ctx context.Context) packetVerdict {
-	if r.links.packetTests.Acquire(ctx, 1) != nil {
+func (r *Router) testPacketSize(ctx context.Context) packetVerdict {
+	if r.table.packetTests.Acquire(ctx, 1) != nil {
 		return packetsUnknown
 	}
-	defer r.links.packetTests.Release(1)
+	defer r.table.packetTests.Release(1)
 
 	address := r.direct.addresses.fromConnected()[0]
 	small := r.connectForTest(ctx, address)
@@ -115,7 +120,7 @@ func (r *router) testPacketSize(ctx context.Context) packetVerdict {
 
 // isCalm reports whether an ordinary probe is about as fast as the fastest so far. Otherwise the link is interrupted,
 // or has a full queue, which drops packets too.
-func (r *router) isCalm(ctx context.Context, p *path) bool {
+func (r *Router) isCalm(ctx context.Context, p *path) bool {
 	if p.probe(ctx, "", 0) != nil {
 		return false
 	}
@@ -127,7 +132,7 @@ func (r *router) isCalm(ctx context.Context, p *path) bool {
 }
 
 // connectForTest returns a direct path that has answered an ordinary probe, or nil.
-func (r *router) connectForTest(ctx context.Context, address string) *path {
+func (r *Router) connectForTest(ctx context.Context, address string) *path {
 	p, err := newPath(r.meter.secured(), r.to, "", []string{address}, newPace(newAttention()))
 	if err != nil {
 		return nil

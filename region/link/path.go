@@ -33,11 +33,12 @@ const (
 
 // path is one way to reach another region: the direct link, or a detour through a third region.
 type path struct {
+	to             string           // the destination region
 	via            string           // the third region; "" for the direct link
 	addresses      *addressRotation // dials conn
 	relayAddresses *addressRotation // dials the connections for relays
 	conn           *grpc.ClientConn
-	pace           *pace // shared by all paths of the link
+	pace           *Pace // shared by all paths of the link
 
 	stalled           chan struct{} // see packet_size.go; has room for one signal
 	dropsLargePackets atomic.Bool
@@ -68,9 +69,10 @@ type pathHealth struct {
 func (h pathHealth) works() bool { return !h.isBroken && !h.answeredAt.IsZero() }
 
 // newPath returns a path that accepts only nodes of the destination region. It connects when the first call needs it.
-func newPath(network transport.Network, to, via string, addresses []string, pace *pace) (*path, error) {
+func newPath(network transport.Network, to, via string, addresses []string, pace *Pace) (*path, error) {
 	network = transport.Expect(network, to, "")
 	p := &path{
+		to:             to,
 		via:            via,
 		pace:           pace,
 		stalled:        make(chan struct{}, 1),
@@ -90,7 +92,7 @@ func (p *path) close() {
 
 // keepProbing probes the path until ctx ends. sender returns the name of this region, or "" while no probes are needed.
 func (p *path) keepProbing(ctx context.Context, sender func() string) {
-	for ; ctx.Err() == nil; p.pace.wait(ctx, probeInterval, p.quietInterval()) {
+	for ; ctx.Err() == nil; p.pace.Wait(ctx, probeInterval, p.quietInterval()) {
 		if from := sender(); from != "" {
 			_ = p.probe(ctx, from, 0) // the result is available through health
 		}

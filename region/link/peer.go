@@ -29,13 +29,13 @@ import (
 // peer is another region.
 type peer struct {
 	name    string
+	links   *Links
 	log     *slog.Logger
 	now     func() time.Time
 	clock   slo.Clock // how far the clock of the node that answers is ahead of this node's
-	conn    *router
+	conn    *Router
 	client  linkpb.RegionClient
 	ctx     context.Context // ends with the link to the region
-	cancel  context.CancelFunc
 	running sync.WaitGroup
 
 	steady      *clock.Steady
@@ -52,6 +52,7 @@ type peer struct {
 	info      peers.Info           // as last received
 	greetedAt time.Time            // when info was received; before that, when the link began
 	roundTrip time.Duration        // to the node that answers; 0 if unknown
+	lag       lagSample            // see watchLag
 	node      string               // the node that answered last
 	url       string               // for the region's clients; "" if unknown
 	refusal   error                // why the regions' configurations are incompatible; nil if they are not
@@ -61,25 +62,15 @@ type peer struct {
 	changed   chan struct{}        // closed and replaced when one of these fields changes
 }
 
-func newPeer(name string, addresses []string, l *Links) (*peer, error) {
-	if len(addresses) == 0 {
-		return nil, fmt.Errorf("link to %s: no addresses: want at least one", name)
-	}
-
+// newPeer returns a peer that owns conn.
+func newPeer(name string, conn *Router, l *Links) *peer {
 	cfg := l.cfg
-	ctx, cancel := context.WithCancel(context.Background())
-	conn, err := newRouter(ctx, l, name, addresses)
-	if err != nil {
-		cancel()
-		return nil, fmt.Errorf("link to %s: %w", name, err)
-	}
-
 	p := &peer{
 		name:       name,
+		links:      l,
 		backfills:  newPacer(),
 		log:        cfg.Logger.With("link", name),
-		ctx:        ctx,
-		cancel:     cancel,
+		ctx:        conn.Context(),
 		now:        cfg.Now,
 		steady:     cfg.Steady,
 		onIncident: cfg.OnIncident,
@@ -94,17 +85,17 @@ func newPeer(name string, addresses []string, l *Links) (*peer, error) {
 	p.running.Go(p.keepGreeting)
 	p.running.Go(p.watchVersion)
 	p.running.Go(p.watchLag)
-	return p, nil
+	return p
 }
 
 // close ends the link and everything that uses it.
 func (p *peer) close() error {
-	p.cancel()
+	p.conn.Stop()
 	p.mu.Lock()
 	last := p.relayConn
 	p.mu.Unlock()
 	err := p.retireRelayConn(last)
-	p.conn.close()
+	p.conn.Close()
 	p.running.Wait()
 	return err
 }
@@ -126,22 +117,22 @@ func (p *peer) keepGreeting() {
 	for p.ctx.Err() == nil {
 		wait := greetInterval
 		start := time.Now()
-		route := p.conn.route()
+		route := p.conn.Route()
 		reply, err := p.greet(p.ctx)
 		switch {
 		case err == nil:
-			if route.via == "" { // a detour says nothing about the distance
+			if route.Via() == "" { // a detour says nothing about the distance
 				p.update(func() { p.roundTrip = smoothRoundTrip(p.roundTrip, time.Since(start)) })
 			}
 
 			delays.Reset()
 			if reply.GetCutOff() {
-				route.addresses.rotate() // this node answers, but every request to its log would wait and fail
+				route.TryNextNode() // this node answers, but every request to its log would wait and fail
 			}
 			if len(reply.GetFailovers()) > 0 || reply.GetStandby() != "" {
 				wait = standbyGreetInterval
 			}
-			p.conn.pace.pin(p.hasFailoverAtStake(reply))
+			p.conn.Pace().Pin(p.hasFailoverAtStake(reply))
 			if !isConnected {
 				isConnected = true
 				wait = 0 // this round trip included connection setup
@@ -150,16 +141,16 @@ func (p *peer) keepGreeting() {
 			p.log.Error("a link's addresses belong to a different region", "err", err)
 		default:
 			if p.checkRollback() != nil {
-				route.addresses.rotate() // another node may have been recovered while this one was left running
+				route.TryNextNode() // another node may have been recovered while this one was left running
 			}
 			wait = delays.NextBackOff()
 			p.suspectWithStandby()
 		}
 
-		if err == nil && wait > 0 && p.conn.pace.IsQuiet() {
-			p.conn.pace.wait(route.replaced, wait, greetInterval)
+		if err == nil && wait > 0 && p.conn.Pace().IsQuiet() {
+			p.conn.Pace().Wait(route.Replaced(), wait, greetInterval)
 		} else {
-			retry.Sleep(route.replaced, wait)
+			retry.Sleep(route.Replaced(), wait)
 		}
 	}
 }
@@ -177,12 +168,12 @@ func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
 // suspectWithStandby is called after a failure. It marks this link as suspect, and also the link to the region's
 // standby, which may take over.
 func (p *peer) suspectWithStandby() {
-	p.conn.pace.Suspect()
+	p.conn.Pace().Suspect()
 	p.mu.Lock()
 	name := p.info.Standby
 	p.mu.Unlock()
-	if standby := p.conn.links.allPeers()[name]; standby != nil {
-		standby.conn.pace.Suspect()
+	if standby := p.links.allPeers()[name]; standby != nil {
+		standby.conn.Pace().Suspect()
 	}
 }
 
@@ -231,7 +222,7 @@ func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkp
 	q.IsRemoved = p.isOwnLogRemoved()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {
-		wasImpatient := ctx.Err() != nil && p.conn.pace.isCongested() // then the region isn't silent
+		wasImpatient := ctx.Err() != nil && p.conn.Pace().IsCongested() // then the region isn't silent
 		p.mu.Lock()
 		if p.info.SilentSince.IsZero() && !wasImpatient {
 			p.info.SilentSince = silentSince
@@ -294,7 +285,7 @@ func (p *peer) distance() time.Duration {
 }
 
 // isDown reports whether no address of the region answers, or the region waits for a recovery.
-func (p *peer) isDown() bool { return p.conn.isUnreachable() || p.checkRollback() != nil }
+func (p *peer) isDown() bool { return p.conn.IsUnreachable() || p.checkRollback() != nil }
 
 // isAway reports whether the region is down, and has not answered for at least minSilence.
 func (p *peer) isAway(minSilence time.Duration) bool {
@@ -359,7 +350,7 @@ func (p *peer) waitUntil(ctx context.Context, holds func() bool) error {
 // whileReachable is like whileLinked, but for a request on the route's connection. Its context also ends when the
 // region turns out to be unreachable: gRPC would keep the request waiting for a new connection.
 func (p *peer) whileReachable(ctx context.Context) (context.Context, context.CancelFunc, error) {
-	reachable := p.conn.route().addresses.untilUnreachable() // before the check, so that no change is missed
+	reachable := p.conn.Route().UntilUnreachable() // before the check, so that no change is missed
 	ctx, cancel, err := p.whileLinked(ctx)
 	if err != nil {
 		return nil, nil, err

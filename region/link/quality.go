@@ -90,11 +90,11 @@ func (q *quality) judge(now time.Time) (kind string, since time.Time) {
 	return "", time.Time{}
 }
 
-// watchQuality records the incidents of the direct link until ctx ends, even while traffic takes a detour. One node of
-// the region runs it.
-func (p *peer) watchQuality(ctx context.Context) {
-	p.conn.isWatched.Store(true)
-	defer p.conn.isWatched.Store(false)
+// WatchQuality reports the incidents of the direct link until ctx ends, even while traffic takes a detour. It calls
+// onIncident when one has lasted for some time, and the result of that call when the incident ends.
+func (r *Router) WatchQuality(ctx context.Context, onIncident func(slo.Incident, time.Duration) (ended func())) {
+	r.isWatched.Store(true)
+	defer r.isWatched.Store(false)
 
 	var (
 		q       quality
@@ -105,7 +105,7 @@ func (p *peer) watchQuality(ctx context.Context) {
 
 	for started := time.Now(); ; {
 		before := time.Now()
-		switch wasQuiet := p.conn.pace.wait(ctx, probeInterval, quietProbeInterval); {
+		switch wasQuiet := r.pace.Wait(ctx, probeInterval, quietProbeInterval); {
 		case ctx.Err() != nil:
 			return
 		case wasQuiet && !q.answeredAt.IsZero(): // no probes were due
@@ -115,7 +115,7 @@ func (p *peer) watchQuality(ctx context.Context) {
 			started = time.Now()
 		}
 
-		if h := p.conn.direct.health(); h.answeredAt.After(q.answeredAt) && h.answeredAt.Add(-h.latest).After(started) {
+		if h := r.direct.health(); h.answeredAt.After(q.answeredAt) && h.answeredAt.Add(-h.latest).After(started) {
 			q.add(h.answeredAt, h.latest)
 		}
 		if kind, since := q.judge(time.Now()); kind != current {
@@ -123,11 +123,11 @@ func (p *peer) watchQuality(ctx context.Context) {
 			current = kind
 			end = func() {}
 			if kind != "" {
-				end = p.onIncident(slo.Incident{Kind: kind, Peer: p.name}, time.Since(since))
+				end = onIncident(slo.Incident{Kind: kind, Peer: r.to}, time.Since(since))
 			}
 		}
 		if current != "" {
-			p.conn.pace.Suspect()
+			r.pace.Suspect()
 		}
 	}
 }

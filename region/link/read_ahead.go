@@ -148,7 +148,7 @@ func (r *reader) streamAhead(
 	defer cancel()
 
 	silenceTimer.Restart()
-	via := r.peer.conn.route().via
+	via := r.peer.conn.Route().Via()
 	stream, greeting, err := r.peer.startReading(ctx, r.readRequest(r.ahead.start))
 	if err != nil || !r.canResume(r.ahead.start, greeting) {
 		return greeting.GetOrigin(), err

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/connectivity"
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/internal/slo"
@@ -70,7 +69,8 @@ func (p *peer) follow(r *region.Region, leadership shard.LeadershipFunc) {
 		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, shard, reader.read) })
 	}
 	if p.onIncident != nil {
-		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, 0, p.watchQuality) })
+		watchQuality := func(ctx context.Context) { p.conn.WatchQuality(ctx, p.onIncident) }
+		p.running.Go(func() { leadership.RunWhileLeader(p.ctx, 0, watchQuality) }) // on one node of the region
 	}
 }
 
@@ -88,17 +88,15 @@ func (r *reader) read(ctx context.Context) {
 
 	for ctx.Err() == nil {
 		start := time.Now()
-		route := r.peer.conn.route()
+		route := r.peer.conn.Route()
 		wasUp, err := r.follow(ctx)
 		if ctx.Err() != nil {
 			return
 		}
 
 		r.peer.suspectWithStandby()
-		if route.conn.GetState() != connectivity.Ready && time.Since(start) > probePatience {
-			route.noteStall() // not every node probes
-		}
-		if route != r.peer.conn.route() { // resume on the new path at once
+		route.NoteFailure(time.Since(start)) // not every node probes
+		if route != r.peer.conn.Route() {    // resume on the new path at once
 			delays.Reset()
 			if wasUp {
 				r.lastUp = time.Now()
@@ -118,7 +116,7 @@ func (r *reader) read(ctx context.Context) {
 			unavailable = 0
 		}
 		if unavailable > 1 || errors.Is(err, errSilent) {
-			route.addresses.rotate() // another node of the region may reach the log
+			route.TryNextNode() // another node of the region may reach the log
 			unavailable = 0
 		}
 
@@ -133,7 +131,7 @@ func (r *reader) read(ctx context.Context) {
 		r.logFailure(wasUp, err, wait)
 		r.noteFailure(wasUp, err)
 		r.markDown()
-		waiting, release := bindCall(ctx, route.replaced)
+		waiting, release := route.BindCall(ctx)
 		retry.Sleep(waiting, wait)
 		release()
 	}
@@ -168,7 +166,7 @@ func (r *reader) logFailure(wasUp bool, err error, retry time.Duration) {
 // noteFailure counts a failed attempt toward the link being stuck, unless an outage or congestion explains it.
 func (r *reader) noteFailure(wasUp bool, err error) {
 	isUnavailable := errors.Is(err, errSilent) || errors.Is(r.peer.fromStatus(err), shard.ErrUnavailable)
-	if isUnavailable && (!wasUp || r.peer.conn.pace.isCongested()) {
+	if isUnavailable && (!wasUp || r.peer.conn.Pace().IsCongested()) {
 		r.peer.failures.reset(r.shard)
 		return
 	}
@@ -246,7 +244,7 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 	silenceTimer.Restart()
 	readCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	via := r.peer.conn.route().via // the stream ends when the route changes
+	via := r.peer.conn.Route().Via() // the stream ends when the route changes
 	stream, rows, err := r.peer.startReading(readCtx, r.readRequest(position))
 	if err != nil {
 		return err
@@ -297,7 +295,7 @@ func (r *reader) readRequest(position *logpb.LinkPosition) *linkpb.ReadRequest {
 	return &linkpb.ReadRequest{
 		Region: r.region.Name(), Shard: uint32(r.shard), Shards: uint32(len(r.region.Shards())),
 		Origin: position.GetOrigin(), After: position.GetRow(), Zones: r.zones, Read: positionChecks(position),
-		Ahead: r.mode == readingAhead, NextHop: cmp.Or(r.peer.conn.route().via, r.region.Name()),
+		Ahead: r.mode == readingAhead, NextHop: cmp.Or(r.peer.conn.Route().Via(), r.region.Name()),
 	}
 }
 
@@ -310,7 +308,7 @@ func (r *reader) canResume(position *logpb.LinkPosition, greeting *linkpb.Rows) 
 // recordArrival notes that the link is busy if it has carried events, and adds the link to their traces.
 func (r *reader) recordArrival(items []*logpb.ReplicationItem, source, via string) {
 	if slices.ContainsFunc(items, func(x *logpb.ReplicationItem) bool { return x.GetEvent() != nil }) {
-		r.peer.conn.pace.Alert()
+		r.peer.conn.Pace().Alert()
 	}
 	r.peer.addLinkTimes(items)
 	addLinkNodes(items, source, via)

@@ -112,15 +112,15 @@ func (l *Links) Relay(ctx context.Context, home string, entryPoint EntryPoint, h
 	}
 
 	start := time.Now()
-	for tries := p.conn.direct.relayAddresses.count(); ; tries-- {
-		route := p.conn.route()
+	for tries := p.conn.CountAddresses(); ; tries-- {
+		route := p.conn.Route()
 		r, err := p.relay(ctx, &linkpb.EntryPoint{
 			Region:             l.region.Name(),
 			Node:               entryPoint.Node,
 			Nearest:            entryPoint.Nearest,
 			ReturnsCheckpoints: true,
 		}, hello)
-		if err != nil && route != p.conn.route() && ctx.Err() == nil {
+		if err != nil && route != p.conn.Route() && ctx.Err() == nil {
 			tries++ // the attempt says nothing about the new path
 			continue
 		}
@@ -142,9 +142,9 @@ func (p *peer) relay(clientCtx context.Context, entryPoint *linkpb.EntryPoint, h
 		cancel()
 		return nil, err
 	}
-	entryPoint.NextHop = cmp.Or(conn.route.via, entryPoint.GetRegion())
+	entryPoint.NextHop = cmp.Or(conn.route.Via(), entryPoint.GetRegion())
 
-	ctx, release := conn.route.bindRelay(ctx)
+	ctx, release := conn.route.BindRelay(ctx)
 	r := &Relay{peer: p, conn: conn, ctx: ctx, cancel: func() { release(); cancel() }}
 	if r.stream, err = conn.client.Travel(ctx); err == nil {
 		err = r.stream.Send(&linkpb.RelayedFrames{EntryPoint: entryPoint})
@@ -174,8 +174,8 @@ func (r *Relay) Home() string { return r.peer.name }
 
 // RoundTrip returns the recent round trip to the home region on the relay's path, or 0 if that is not known yet.
 func (r *Relay) RoundTrip() time.Duration {
-	if route := r.conn.route; route.via != "" {
-		return route.health().roundTrip
+	if route := r.conn.route; route.Via() != "" {
+		return route.RoundTrip()
 	}
 	r.peer.mu.Lock() // not every node probes the direct link, but every node sends greetings
 	defer r.peer.mu.Unlock()
@@ -203,15 +203,15 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 	}
 
 	if frames, err = receivedFrames(receiveMessage(r.stream.Recv, r.onCheckpoint)); err == nil {
-		r.peer.conn.pace.Alert()
+		r.peer.conn.Pace().Alert()
 		return frames, nil
 	}
 
 	if !errors.As(err, new(*CloseError)) {
-		err = cmp.Or[error](closedBy(r.stream.Trailer()), explainRerouted(r.ctx, err))
+		err = cmp.Or[error](closedBy(r.stream.Trailer()), ExplainRerouted(r.ctx, err))
 	}
 	if status.Code(err) == codes.Unavailable {
-		r.conn.route.noteStall()
+		r.conn.route.NoteStall()
 	}
 	if isDraining(err) {
 		_ = r.peer.retireRelayConn(r.conn) // an error does not matter, because the connection is not used again

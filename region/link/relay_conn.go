@@ -6,7 +6,6 @@ import (
 
 	"google.golang.org/grpc"
 
-	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -15,7 +14,7 @@ import (
 type relayConn struct {
 	conn   *grpc.ClientConn
 	client linkpb.RegionClient
-	route  *route
+	route  *Route
 
 	// Guarded by peer.mu.
 	relays       int         // in progress
@@ -28,13 +27,13 @@ func (p *peer) acquireRelayConn() (*relayConn, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 
-	if route := p.conn.route(); p.relayConn == nil || p.relayConn.route != route {
-		conn, err := rpc.Dial(route.relayAddresses, p.name) // does not wait for the connection
+	if route := p.conn.Route(); p.relayConn == nil || p.relayConn.route != route {
+		conn, err := route.DialForRelays() // does not wait for the connection
 		if err != nil {
 			return nil, err
 		}
 		c := &relayConn{conn: conn, client: linkpb.NewRegionClient(conn), route: route}
-		c.stopWatching = context.AfterFunc(route.replaced, func() { _ = p.retireRelayConn(c) }) // it is not used again
+		c.stopWatching = context.AfterFunc(route.Replaced(), func() { _ = p.retireRelayConn(c) }) // it is not used again
 		p.relayConn = c
 	}
 

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"slices"
 	"sync"
@@ -44,18 +45,20 @@ func isFastEnough(direct, detour time.Duration) bool {
 	return direct <= detour*7/5+20*time.Millisecond
 }
 
-// router chooses the path to another region, and makes all calls to that region on it.
-type router struct {
+// Router chooses the path to another region, and makes all calls to that region on it.
+type Router struct {
 	to      string
-	links   *Links
+	table   *Table
+	ctx     context.Context // the lifetime of the router
+	cancel  context.CancelFunc
 	log     *slog.Logger
 	meter   *meter // dials all connections that lead straight to the region
-	pace    *pace
+	pace    *Pace
 	direct  *path
-	current atomic.Pointer[route]
+	current atomic.Pointer[Route]
 	// tried are the detours that have lost a search since the current route broke.
 	tried     triedDetours
-	isWatched atomic.Bool // watchQuality needs probes, even if no detour is possible
+	isWatched atomic.Bool // WatchQuality needs probes, even if no detour is possible
 	running   sync.WaitGroup
 	// isTestingPackets keeps traffic from returning to a direct link while its packet size is being tested.
 	isTestingPackets atomic.Bool
@@ -70,16 +73,30 @@ type router struct {
 	congestedDetourAt time.Time
 }
 
-// newRouter returns a router that uses the direct link. It works until ctx ends, and then close must be called.
-func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*router, error) {
-	meter := &meter{network: l.cfg.Network, to: to, loss: &l.loss}
-	pace := newPace(l.attention)
+// newRouter returns a router that uses the direct link. It works until Close.
+func newRouter(t *Table, to string, addresses []string) (*Router, error) {
+	if len(addresses) == 0 {
+		return nil, errors.New("no addresses: want at least one")
+	}
+
+	meter := &meter{network: t.opts.Network, to: to, loss: &t.loss}
+	pace := newPace(t.attention)
 	direct, err := newPath(meter.secured(), to, "", addresses, pace)
 	if err != nil {
 		return nil, err
 	}
 
-	r := &router{to: to, links: l, log: l.cfg.Logger.With("link", to), meter: meter, pace: pace, direct: direct}
+	ctx, cancel := context.WithCancel(context.Background())
+	r := &Router{
+		to:     to,
+		table:  t,
+		ctx:    ctx,
+		cancel: cancel,
+		log:    t.opts.Logger.With("link", to),
+		meter:  meter,
+		pace:   pace,
+		direct: direct,
+	}
 	r.current.Store(newRoute(ctx, direct))
 
 	r.running.Go(func() { direct.keepProbing(ctx, r.probeSender) })
@@ -89,46 +106,60 @@ func newRouter(ctx context.Context, l *Links, to string, addresses []string) (*r
 }
 
 // probeSender returns the name of this region, or "" while the direct link needs no probes.
-func (r *router) probeSender() string {
+func (r *Router) probeSender() string {
 	if !r.isWatched.Load() {
-		return r.links.probeSender()
+		return r.table.probeSender()
 	}
-	r.links.mu.Lock()
-	defer r.links.mu.Unlock()
-	return r.links.region.Name()
+	r.table.mu.Lock()
+	defer r.table.mu.Unlock()
+	return r.table.region
 }
 
-func (r *router) close() {
+// Context returns a context that ends with Stop or Close.
+func (r *Router) Context() context.Context { return r.ctx }
+
+// Stop begins to close the router, and doesn't wait.
+func (r *Router) Stop() { r.cancel() }
+
+// Close ends the router's calls, connections and goroutines.
+func (r *Router) Close() {
+	r.Stop()
 	r.direct.close()
 	r.running.Wait()
 }
 
-// route returns the route for new calls.
-func (r *router) route() *route { return r.current.Load() }
+// Route returns the route for new calls.
+func (r *Router) Route() *Route { return r.current.Load() }
 
-// isUnreachable reports whether no address answers on the current route.
-func (r *router) isUnreachable() bool { return r.route().addresses.isUnreachable() }
+// IsUnreachable reports whether no address answers on the current route.
+func (r *Router) IsUnreachable() bool { return r.Route().addresses.isUnreachable() }
+
+// Pace returns the pace of the link, which all of its paths share.
+func (r *Router) Pace() *Pace { return r.pace }
+
+// CountAddresses returns how many addresses the region has.
+func (r *Router) CountAddresses() int { return r.direct.relayAddresses.count() }
 
 // setAddresses replaces the addresses of the direct link.
-func (r *router) setAddresses(addresses []string) {
+func (r *Router) setAddresses(addresses []string) {
 	r.direct.addresses.setAddresses(addresses)
 	r.direct.relayAddresses.setAddresses(addresses)
 }
 
-// reroutedAt returns when the current route began. While that route is silent and another path remains to be tried,
+// ReroutedAt returns when the current route began. While that route is silent and another path remains to be tried,
 // it returns the current time. The direct link is always tried after a detour.
-func (r *router) reroutedAt() time.Time {
-	route := r.route()
+func (r *Router) ReroutedAt() time.Time {
+	route := r.Route()
 	isSilent := time.Since(route.health().answeredAt) > probeInterval+probePatience && !r.pace.IsQuiet()
-	if isSilent && (route.via != "" || !r.tried.hasAll(r.links.detoursTo(r.to))) {
+	if isSilent && (route.via != "" || !r.tried.hasAll(r.table.detoursTo(r.to))) {
 		return time.Now()
 	}
 	return route.since
 }
 
-func (r *router) run(ctx context.Context) {
+func (r *Router) run(ctx context.Context) {
 	for {
-		r.pace.wait(ctx, probeInterval, r.route().quietInterval())
+		r.pace.Wait(ctx, probeInterval, r.Route().quietInterval())
 		if ctx.Err() != nil {
 			return
 		}
@@ -137,18 +168,18 @@ func (r *router) run(ctx context.Context) {
 }
 
 // decide replaces the route if it is broken, forbidden or slow, or is a detour that is no longer needed.
-func (r *router) decide(ctx context.Context) {
-	route := r.route()
+func (r *Router) decide(ctx context.Context) {
+	route := r.Route()
 	health := route.health()
 	if route.via != "" || health.isBroken {
 		r.pace.Suspect()
 	}
-	if route.via != "" && r.pace.isCongested() && time.Since(route.since) > minHold/2 {
+	if route.via != "" && r.pace.IsCongested() && time.Since(route.since) > minHold/2 {
 		r.congestedDetourAt = time.Now()
 	}
 
 	switch {
-	case route.via != "" && !r.links.mayDetourVia(route.via):
+	case route.via != "" && !r.table.mayDetourVia(route.via):
 		r.use(ctx, r.direct, "the configuration no longer allows the detour")
 		route.end(ErrRerouted)
 	case health.isBroken:
@@ -169,13 +200,13 @@ func (r *router) decide(ctx context.Context) {
 // isUnsettled reports whether the route has changed recently, and one of this node's links was congested recently too.
 // Detours share low-bandwidth links with other routes, whose probes then wait behind data that they can't see. If all
 // of these routes searched at once, their handshakes would delay yet more probes, and no transfer would ever finish.
-func (r *router) isUnsettled(route *route) bool {
+func (r *Router) isUnsettled(route *Route) bool {
 	if !r.hasRerouted || time.Since(route.since) > maxHold || route.dropsLargePackets.Load() {
 		return false
 	}
 
-	for _, p := range r.links.allPeers() {
-		if p.conn.pace.wasCongestedWithin(unsettledMemory) {
+	for _, other := range r.table.all() {
+		if other.pace.wasCongestedWithin(unsettledMemory) {
 			return true
 		}
 	}
@@ -184,7 +215,7 @@ func (r *router) isUnsettled(route *route) bool {
 
 // hasDirectRecovered reports whether the direct link has been working, and fast enough compared with the detour, for at
 // least r.hold.
-func (r *router) hasDirectRecovered(detour pathHealth) bool {
+func (r *Router) hasDirectRecovered(detour pathHealth) bool {
 	if direct := r.direct.health(); !direct.works() || !isFastEnough(direct.roundTrip, detour.roundTrip) {
 		r.goodSince = time.Time{}
 		return false
@@ -196,12 +227,12 @@ func (r *router) hasDirectRecovered(detour pathHealth) bool {
 }
 
 // replaceBroken looks for a path that answers. If there is none, the router uses the direct link, on which calls fail.
-func (r *router) replaceBroken(ctx context.Context, broken *route) {
-	for _, p := range r.links.allPeers() {
-		p.conn.pace.refresh() // so that the next search has fresh offers
+func (r *Router) replaceBroken(ctx context.Context, broken *Route) {
+	for _, other := range r.table.all() {
+		other.pace.refresh() // so that the next search has fresh offers
 	}
 
-	detours := r.links.detoursTo(r.to)
+	detours := r.table.detoursTo(r.to)
 	if len(detours) == 0 && broken.via == "" {
 		r.tried.clear()
 		return
@@ -210,10 +241,10 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 		return
 	}
 
-	if r.links.searches.Acquire(ctx, 1) != nil {
+	if r.table.searches.Acquire(ctx, 1) != nil {
 		return
 	}
-	defer r.links.searches.Release(1)
+	defer r.table.searches.Release(1)
 	if !broken.health().isBroken {
 		return // the route has recovered while this search waited for its turn
 	}
@@ -235,18 +266,18 @@ func (r *router) replaceBroken(ctx context.Context, broken *route) {
 }
 
 // replaceSlow takes a detour that is clearly faster than the current route.
-func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth) {
-	if r.pace.isCongested() && time.Since(r.congestedDetourAt) < maxHold {
+func (r *Router) replaceSlow(ctx context.Context, slow *Route, health pathHealth) {
+	if r.pace.IsCongested() && time.Since(r.congestedDetourAt) < maxHold {
 		return
 	}
 
-	detours := slices.DeleteFunc(r.links.detoursTo(r.to), func(d detour) bool {
+	detours := slices.DeleteFunc(r.table.detoursTo(r.to), func(d detour) bool {
 		return d.via.to == slow.via || !isClearlyFaster(d.roundTrip, health.roundTrip)
 	})
-	if len(detours) == 0 || !r.links.searches.TryAcquire(1) {
+	if len(detours) == 0 || !r.table.searches.TryAcquire(1) {
 		return
 	}
-	defer r.links.searches.Release(1)
+	defer r.table.searches.Release(1)
 
 	if found := r.search(ctx, detours[:min(len(detours), maxRacingDetours)]); found != nil {
 		r.use(ctx, found, "the detour is significantly faster")
@@ -256,7 +287,7 @@ func (r *router) replaceSlow(ctx context.Context, slow *route, health pathHealth
 // search returns the first of the detours that answers, or nil. New direct connections to all addresses compete with
 // them. If a direct connection wins, the network is fine: a node has failed or the connection is busy, and no detour
 // helps.
-func (r *router) search(ctx context.Context, detours []detour) *path {
+func (r *Router) search(ctx context.Context, detours []detour) *path {
 	defer func() { r.searchedAt = time.Now() }()
 
 	var paths []*path
@@ -283,7 +314,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	winner, err := racePaths(ctx, paths, r.links.probeSender())
+	winner, err := racePaths(ctx, paths, r.table.probeSender())
 	if winner == nil {
 		r.log.Debug("the region is unreachable on all paths", "err", err)
 		return nil
@@ -298,7 +329,7 @@ func (r *router) search(ctx context.Context, detours []detour) *path {
 }
 
 // use replaces the route. The new route owns its path, unless that is the direct link.
-func (r *router) use(ctx context.Context, p *path, why string) {
+func (r *Router) use(ctx context.Context, p *path, why string) {
 	next := newRoute(ctx, p)
 	previous := r.current.Swap(next)
 	r.hasRerouted = true
@@ -328,10 +359,10 @@ func (r *router) use(ctx context.Context, p *path, why string) {
 	}
 
 	r.running.Go(func() {
-		if onDetour := r.links.cfg.OnDetour; onDetour != nil {
+		if onDetour := r.table.opts.OnDetour; onDetour != nil {
 			defer onDetour(r.to, p.via)()
 		}
-		p.keepProbing(next.replaced, r.links.probeSender)
+		p.keepProbing(next.replaced, r.table.probeSender)
 	})
 	r.running.Go(func() {
 		<-next.ended.Done()

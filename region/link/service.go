@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/grpc"
@@ -48,7 +49,8 @@ type Service struct {
 	opened       chan struct{}
 	region       *region.Region
 	relayHandler RelayHandler
-	tunnels      *tunnelService
+	tunnels      *TunnelService
+	links        atomic.Pointer[Links] // nil before CarryDetours
 	removed      removedCallers
 }
 
@@ -56,9 +58,8 @@ var _ linkpb.RegionServer = (*Service)(nil)
 
 // Register adds the service to a server.
 func Register(s *grpc.Server) *Service {
-	service := &Service{opened: make(chan struct{}), tunnels: &tunnelService{open: make(map[string]int)}}
+	service := &Service{opened: make(chan struct{}), tunnels: RegisterTunnelService(s)}
 	s.RegisterService(rpc.WithForwarding(linkpb.Region_ServiceDesc, "Page", "Search"), service)
-	linkpb.RegisterDetourServer(s, service.tunnels)
 	return service
 }
 
@@ -157,10 +158,13 @@ func (s *Service) Read(q *linkpb.ReadRequest, stream grpc.ServerStreamingServer[
 	}
 }
 
+// sparseHeartbeat is how often a region with many links confirms that an idle feed works. It is below maxSilence.
+const sparseHeartbeat = 3 * time.Second
+
 // nextHeartbeat returns the time before which a feed sends no heartbeat. The times are the same for all feeds, so that
 // the heartbeats on one link share a packet.
 func (s *Service) nextHeartbeat() time.Time {
-	if l := s.tunnels.links.Load(); l == nil || !l.attention.hasManyLinks.Load() {
+	if l := s.links.Load(); l == nil || !l.routes.HasManyLinks() {
 		return time.Time{}
 	}
 	return time.Now().Add(clock.UntilTick(sparseHeartbeat) - 100*time.Millisecond) // a timer may be early

@@ -115,8 +115,8 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 		s.URL = p.url
 	}()
 
-	s.Via = p.conn.route().via
-	s.DropsLargePackets = p.conn.direct.dropsLargePackets.Load() && !p.conn.direct.addresses.isUnreachable()
+	s.Via = p.conn.Route().Via()
+	s.DropsLargePackets = p.conn.DirectDropsLargePackets()
 	p.mu.Lock()
 	s.Region = p.name
 	s.Err = p.refusal
@@ -126,7 +126,7 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	}
 
 	var reply *linkpb.GreetReply
-	if p.conn.pace.isCongested() {
+	if p.conn.Pace().IsCongested() {
 		reply, s.Err = p.recallStatus(&s)
 	} else {
 		reply, s.Err = p.askForStatus(ctx, &s)
@@ -223,12 +223,11 @@ func (p *peer) answersAgain(ctx context.Context) bool {
 // blameCongestion returns err, unless the request has timed out on a congested link. In that case, it fills in s from
 // memory, and returns why the lag is unknown.
 func (p *peer) blameCongestion(ctx context.Context, s *Status, err error) error {
-	if ctx.Err() == nil || p.conn.isUnreachable() || p.conn.route().dropsLargePackets.Load() {
+	if ctx.Err() == nil || p.conn.IsUnreachable() || p.conn.Route().DropsLargePackets() {
 		return err
 	}
 
-	p.conn.pace.noteLateGreeting()
-	if !p.conn.pace.wasCongestedWithin(lagMemory) {
+	if !p.conn.Pace().NoteLateGreeting() {
 		return err
 	}
 
@@ -238,7 +237,7 @@ func (p *peer) blameCongestion(ctx context.Context, s *Status, err error) error 
 
 // recallStatus is askForStatus for a congested link. It sends no request.
 func (p *peer) recallStatus(s *Status) (*linkpb.GreetReply, error) {
-	sample := p.conn.pace.latestSample()
+	sample := p.latestLag()
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s.IsCongested = true

@@ -60,20 +60,20 @@ func (c *meteredConn) Write(p []byte) (int, error) {
 func (c *meteredConn) NetConn() net.Conn { return c.Conn }
 
 // TakeTraffic returns the bytes to and from each other region since the last call, on the connections that this node
-// has dialed. The sum over the nodes of all regions counts each byte once. It returns nothing before Follow.
-func (l *Links) TakeTraffic() []*logpb.Traffic {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.region == nil {
+// has dialed. The sum over the nodes of all regions counts each byte once. It returns nothing before SetRegion.
+func (t *Table) TakeTraffic() []*logpb.Traffic {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.region == "" {
 		return nil
 	}
 
 	var all []*logpb.Traffic
-	for _, name := range slices.Sorted(maps.Keys(l.peers)) {
-		m := l.peers[name].conn.meter
+	for _, name := range slices.Sorted(maps.Keys(t.routers)) {
+		m := t.routers[name].meter
 		all = append(all,
-			&logpb.Traffic{From: l.region.Name(), To: name, Bytes: m.sent.Swap(0)},
-			&logpb.Traffic{From: name, To: l.region.Name(), Bytes: m.received.Swap(0)})
+			&logpb.Traffic{From: t.region, To: name, Bytes: m.sent.Swap(0)},
+			&logpb.Traffic{From: name, To: t.region, Bytes: m.received.Swap(0)})
 	}
 	return all
 }

@@ -2,6 +2,7 @@ package link
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"net"
 	"sync"
@@ -30,29 +31,36 @@ const (
 
 type tunnelStream = grpc.BidiStreamingServer[linkpb.TunnelRequest, linkpb.TunnelReply]
 
-// tunnelService carries the detours of other regions. It copies the bytes of their connections, which it cannot read if
+// TunnelService carries the detours of other regions. It copies the bytes of their connections, which it cannot read if
 // they use TLS. It connects only linked regions, and only by its own addresses for them, never through another detour.
-type tunnelService struct {
+type TunnelService struct {
 	linkpb.UnimplementedDetourServer
 
-	links atomic.Pointer[Links] // nil while the node carries no detours
+	table atomic.Pointer[Table] // nil while the node carries no detours
 
 	mu   sync.Mutex
 	open map[string]int // the number of tunnels, by the region that has asked for them
 }
 
-// CarryDetours lets the regions of l reach each other through this node, as far as their Detours permit.
-func (s *Service) CarryDetours(l *Links) { s.tunnels.links.Store(l) }
+// RegisterTunnelService adds the service to a server. It answers probes at once, and carries detours after Carry.
+func RegisterTunnelService(server grpc.ServiceRegistrar) *TunnelService {
+	s := &TunnelService{open: make(map[string]int)}
+	linkpb.RegisterDetourServer(server, s)
+	return s
+}
+
+// Carry lets the regions of t reach each other through this node, as far as their Detours permit.
+func (s *TunnelService) Carry(t *Table) { s.table.Store(t) }
 
 // Tunnels returns the number of tunnels through this node, by the region that has asked for them.
-func (s *Service) Tunnels() map[string]int {
-	s.tunnels.mu.Lock()
-	defer s.tunnels.mu.Unlock()
-	return maps.Clone(s.tunnels.open)
+func (s *TunnelService) Tunnels() map[string]int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return maps.Clone(s.open)
 }
 
 // Probe implements the gRPC service.
-func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkpb.ProbeReply, error) {
+func (s *TunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkpb.ProbeReply, error) {
 	if size := len(q.GetPadding()); size > jumboPacket {
 		return nil, status.Errorf(codes.InvalidArgument, "padding: %d bytes: want at most %d", size, jumboPacket)
 	}
@@ -62,13 +70,13 @@ func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkp
 	s.mu.Unlock()
 
 	reply := &linkpb.ProbeReply{Padding: q.GetPadding()}
-	l := s.links.Load()
-	if l == nil || isFull {
+	t := s.table.Load()
+	if t == nil || isFull {
 		return reply, nil
 	}
 
-	for name, p := range l.allPeers() {
-		if health := p.conn.direct.health(); health.works() && l.mayTunnel(q.GetRegion(), name) {
+	for name, r := range t.all() {
+		if health := r.direct.health(); health.works() && t.mayTunnel(q.GetRegion(), name) {
 			reply.Offers = append(reply.Offers, &linkpb.TunnelOffer{
 				Region:          name,
 				RoundTripMicros: health.roundTrip.Microseconds(),
@@ -79,14 +87,14 @@ func (s *tunnelService) Probe(_ context.Context, q *linkpb.ProbeRequest) (*linkp
 }
 
 // Tunnel implements the gRPC service. cluster.Access has checked the caller's region against its certificate.
-func (s *tunnelService) Tunnel(stream tunnelStream) error {
+func (s *TunnelService) Tunnel(stream tunnelStream) error {
 	q, err := receiveFirst(stream)
 	if err != nil {
 		return err
 	}
 
-	l := s.links.Load()
-	isPermitted := func() bool { return l != nil && l.mayTunnel(q.GetRegion(), q.GetTo()) }
+	t := s.table.Load()
+	isPermitted := func() bool { return t != nil && t.mayTunnel(q.GetRegion(), q.GetTo()) }
 	if !isPermitted() {
 		return status.Errorf(codes.PermissionDenied,
 			"no tunnel from %.64q to %.64q: both regions must be in links, and detours.via must allow this region",
@@ -99,7 +107,7 @@ func (s *tunnelService) Tunnel(stream tunnelStream) error {
 	}
 	defer s.release(q.GetRegion())
 
-	conn, err := l.dialForTunnel(stream.Context(), q)
+	conn, err := t.dialForTunnel(stream.Context(), q)
 	if err != nil {
 		return status.Errorf(codes.Unavailable, "no node in %s is responding: %v", q.GetTo(), err)
 	}
@@ -130,7 +138,7 @@ func receiveFirst(stream tunnelStream) (*linkpb.TunnelRequest, error) {
 }
 
 // acquire counts a tunnel for a region, unless the region already has maxTunnels.
-func (s *tunnelService) acquire(region string) bool {
+func (s *TunnelService) acquire(region string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.open[region] >= maxTunnels {
@@ -140,7 +148,7 @@ func (s *tunnelService) acquire(region string) bool {
 	return true
 }
 
-func (s *tunnelService) release(region string) {
+func (s *TunnelService) release(region string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.open[region]--
@@ -150,17 +158,17 @@ func (s *tunnelService) release(region string) {
 }
 
 // dialForTunnel connects to the destination of a tunnel, without TLS: the caller performs the handshake.
-func (l *Links) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net.Conn, error) {
-	p, err := l.peer(q.GetTo())
-	if err != nil {
-		return nil, err
+func (t *Table) dialForTunnel(ctx context.Context, q *linkpb.TunnelRequest) (net.Conn, error) {
+	r := t.all()[q.GetTo()]
+	if r == nil {
+		return nil, fmt.Errorf("unavailable: no link to region %q is configured", q.GetTo())
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, tunnelOpenTimeout)
 	defer cancel()
-	addresses := p.conn.direct.addresses.fromConnected()
+	addresses := r.direct.addresses.fromConnected()
 	first := int(q.GetSkip() % uint32(len(addresses)))
-	network := transport.DialFunc(p.conn.meter.dial)
+	network := transport.DialFunc(r.meter.dial)
 	return (&addressRotation{network: network, addresses: addresses, next: first}).Dial(ctx, "")
 }
 
