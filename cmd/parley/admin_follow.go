@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/follow"
 )
 
 // followUsers runs parley admin rehome --follow: it lists the users who would move, or moves them.
@@ -22,7 +23,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 		return err
 	}
 
-	moving := slices.DeleteFunc(slices.Clone(all.Users), func(r admin.Roamer) bool { return r.Stays != "" })
+	moving := slices.DeleteFunc(slices.Clone(all.Users), func(r follow.Roamer) bool { return r.Stays != "" })
 	switch {
 	case isDry:
 		notePaused(cmd, all.Paused)
@@ -35,7 +36,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 		moves errgroup.Group
 		moved atomic.Int64
 	)
-	moves.SetLimit(admin.ParallelFollows)
+	moves.SetLimit(follow.ParallelMoves)
 	for _, r := range moving {
 		moves.Go(func() error {
 			if err := api.Follow(cmd.Context(), r); err != nil {
@@ -50,7 +51,7 @@ func followUsers(cmd *cobra.Command, api *admin.Client, isDry bool) error {
 	return cmp.Or(printf(cmd, "moved: %d of %d\n", moved.Load(), len(moving)), err)
 }
 
-func printRoamers(cmd *cobra.Command, all []admin.Roamer) error {
+func printRoamers(cmd *cobra.Command, all []follow.Roamer) error {
 	if len(all) == 0 {
 		return nil
 	}

@@ -4,6 +4,7 @@
 //
 //	node           builds a node from its configuration
 //	admin          the admin API and its client
+//	follow         the job that lets homes follow users
 //	regioncall     runs a part of an admin command in another region
 //	problem        the errors of admin commands
 //	status         parley status: tables, and the problems that need an operator

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
+	"github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/transfer/importer"
@@ -59,7 +60,7 @@ type Backend struct {
 	report        *reportPage            // likewise; both ports share its cache
 	exporter      *exporter.Exporter     // likewise
 	importer      *importer.Importer     // likewise
-	follower      *Follower              // likewise
+	follower      *follow.Follower       // likewise
 
 	targets targetsCache
 }

@@ -3,8 +3,8 @@
 // Each feature is one file with its route, its request and response types, its handler (a method of Backend) and its
 // client (a method of Client). The routes are listed in server.go. Administrators may send some of them too, on the
 // client port: see administrators.go. A regioncall.Call runs a part of a command in other regions, and the
-// NodeService on other nodes of this region. Imports and exports have only their routes here: packages importer and
-// exporter do the work. FollowUsers is the one job: it runs parley admin rehome --follow in the background.
+// NodeService on other nodes of this region. Imports, exports and homes that follow users have only their routes here:
+// packages importer, exporter and follow do the work.
 //
 // # Guarantees
 //
@@ -28,7 +28,6 @@
 // # Ownership
 //
 // The node owns everything in a Backend, and closes it after the admin listener. The only state that outlives a
-// request is the Authorizer's rules, the FollowSettings and the cached SLO reports, which are replaced atomically, the
-// latest check of the regions' health, a bounded queue of audit entries, which WritePendingAudits empties, and the
-// NodeService's mark that the node is restarting.
+// request is the Authorizer's rules and the cached SLO reports, which are replaced atomically, a bounded queue of audit
+// entries, which WritePendingAudits empties, the NodeService's mark that the node is restarting, and the Follower.
 package admin

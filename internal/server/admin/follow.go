@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -24,10 +25,10 @@ var (
 const followActor = "homes.follow_users"
 
 // Follower returns what lets homes follow users. It is nil before Start.
-func (b *Backend) Follower() *Follower { return b.follower }
+func (b *Backend) Follower() *follow.Follower { return b.follower }
 
-func (b *Backend) newFollower() *Follower {
-	return &Follower{
+func (b *Backend) newFollower() *follow.Follower {
+	return &follow.Follower{
 		Host:       &b.Host,
 		Now:        b.Now,
 		ClockError: b.Cluster.ClockError,
@@ -81,8 +82,8 @@ func (b *Backend) auditFollow(ctx context.Context, user, to string, move func() 
 
 // Roamers are some of a region's users, sorted by name.
 type Roamers struct {
-	Users  []Roamer `json:"users"`
-	Paused string   `json:"paused,omitempty"` // why visits don't count now, and nobody moves
+	Users  []follow.Roamer `json:"users"`
+	Paused string          `json:"paused,omitempty"` // why visits don't count now, and nobody moves
 }
 
 // roamersRequest names a page of a shard's users.
@@ -106,7 +107,7 @@ func (c *Client) Roamers(ctx context.Context) (all Roamers, err error) {
 		}
 		all.Users, all.Paused, req = append(all.Users, page.Users...), cmp.Or(all.Paused, page.Paused), page.Next
 	}
-	slices.SortFunc(all.Users, func(a, b Roamer) int { return cmp.Compare(a.User, b.User) })
+	slices.SortFunc(all.Users, func(a, b follow.Roamer) int { return cmp.Compare(a.User, b.User) })
 	return all, nil
 }
 
@@ -135,7 +136,7 @@ func (b *Backend) roamers(ctx context.Context, req roamersRequest) (page roamers
 }
 
 // Follow moves a user in a result of Roamers, with their bots. It fails if they wouldn't move anymore.
-func (c *Client) Follow(ctx context.Context, r Roamer) error {
+func (c *Client) Follow(ctx context.Context, r follow.Roamer) error {
 	_, err := callWithoutTimeout[struct{}](ctx, c, followRoute, moveUserRequest{User: r.User, To: r.To})
 	return err
 }
@@ -145,11 +146,11 @@ func (b *Backend) follow(ctx context.Context, req moveUserRequest) (struct{}, er
 }
 
 // Visits returns the verdict on any user, with their visits. The node can be in any region.
-func (c *Client) Visits(ctx context.Context, user string) (Visits, error) {
-	return call[Visits](ctx, c, visitsRoute, userRequest{User: user})
+func (c *Client) Visits(ctx context.Context, user string) (follow.Visits, error) {
+	return call[follow.Visits](ctx, c, visitsRoute, userRequest{User: user})
 }
 
-func (b *Backend) visits(ctx context.Context, req userRequest) (Visits, error) {
+func (b *Backend) visits(ctx context.Context, req userRequest) (follow.Visits, error) {
 	return b.follower.Visits(ctx, req.User)
 }
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/follow"
 )
 
 // followPart lets the homes of the users in the shards that this node leads follow them.
@@ -22,8 +22,8 @@ func followPart(n *Node) part {
 	}
 }
 
-func followSettingsOf(c *config.Config) admin.FollowSettings {
-	return admin.FollowSettings{
+func followSettingsOf(c *config.Config) follow.Settings {
+	return follow.Settings{
 		IsOn:          c.Homes.FollowUsers,
 		Period:        c.Homes.Period,
 		Zones:         c.Zones,
@@ -39,7 +39,7 @@ func servicesOf(c *config.Config) []string {
 		"file storage":         c.FilesTo() != "",
 		"standby":              c.Standby != "",
 		"database":             c.Store.URL != "",
-		admin.ServiceBackups:   c.Backup.To != "",
+		follow.ServiceBackups:  c.Backup.To != "",
 		"encryption at rest":   c.Encryption.KeyFile != "",
 		"search":               c.Search,
 		"push notifications":   c.Notifications.PushKeyFile != "",

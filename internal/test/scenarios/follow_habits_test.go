@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -37,7 +37,7 @@ func (s *site) verdicts() map[string]string {
 // follow moves a user of a site as the job would.
 func (s *site) follow(user, to string) {
 	s.t.Helper()
-	require.NoError(s.t, s.nodes.Admin().Follow(s.w.ctx, admin.Roamer{User: user, To: to}))
+	require.NoError(s.t, s.nodes.Admin().Follow(s.w.ctx, follow.Roamer{User: user, To: to}))
 }
 
 // travel closes the clients of some users, and connects them through a site until they have settled there.
@@ -160,7 +160,7 @@ func TestHomeReturnsFromAZoneWithoutPinnedRooms(t *testing.T) {
 			"amy": "in a room that is pinned elsewhere",
 			"ben": "would leave zone eu",
 		}, w.bb.verdicts())
-		require.Error(t, w.bb.nodes.Admin().Follow(w.ctx, admin.Roamer{User: "amy", To: "aa"}))
+		require.Error(t, w.bb.nodes.Admin().Follow(w.ctx, follow.Roamer{User: "amy", To: "aa"}))
 		w.bb.follow("ann", "aa")
 	})
 }
@@ -175,7 +175,7 @@ func TestNobodyMovesToARegionThatLacksWhatTheirHomeHas(t *testing.T) {
 		w.aa.travel(w.bb.user("ben"))
 		w.bb.travel(w.aa.user("ann"))
 		require.Equal(t, map[string]string{"ann": "bb has no file storage and no standby"}, w.aa.verdicts())
-		require.Error(t, w.aa.nodes.Admin().Follow(w.ctx, admin.Roamer{User: "ann", To: "bb"}))
+		require.Error(t, w.aa.nodes.Admin().Follow(w.ctx, follow.Roamer{User: "ann", To: "bb"}))
 		require.Equal(t, map[string]string{"ben": "moves"}, w.bb.verdicts())
 	})
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
@@ -80,7 +81,7 @@ func TestHomesFollowUsersWhoHaveSettledElsewhere(t *testing.T) {
 		local.WaitFor(room, "hello")
 		passDays(2)
 		require.Equal(t, "bb", w.aa.roamer("online:ci").GetHome())
-		require.Equal(t, []admin.Roamer{
+		require.Equal(t, []follow.Roamer{
 			{User: "exempt", To: "bb", Days: 7, Stays: "exempt"},
 			{User: "script", To: "bb", Days: 7, Stays: "bot script:ci is exempt"}, // its session lasts a minute
 		}, w.aa.roamers().Users)
@@ -101,11 +102,11 @@ func TestOperatorMovesRoamersWhileTheSettingIsOff(t *testing.T) {
 		w.bb.roam("amy")
 		w.bb.roam("abe").Close()
 		api := w.aa.nodes.Admin()
-		require.ErrorContains(t, api.Follow(w.ctx, admin.Roamer{User: "ann", To: "bb"}), "ann wouldn't move")
+		require.ErrorContains(t, api.Follow(w.ctx, follow.Roamer{User: "ann", To: "bb"}), "ann wouldn't move")
 		passDays(10)
 		require.Empty(t, w.aa.roamer("abe").GetRoaming().GetVisits(), "visits expire")
 		all := w.aa.roamers()
-		want := []admin.Roamer{{User: "amy", To: "bb", Days: 7}, {User: "ann", To: "bb", Days: 7}}
+		want := []follow.Roamer{{User: "amy", To: "bb", Days: 7}, {User: "ann", To: "bb", Days: 7}}
 		require.Equal(t, admin.Roamers{Users: want}, all)
 		require.NoError(t, api.Follow(w.ctx, all.Users[1]))
 		require.Equal(t, "bb", w.bb.roamer("ann").GetHome())

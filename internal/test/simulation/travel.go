@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/admin"
+	roaming "github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 )
 
@@ -150,10 +150,10 @@ func (j *journey) stay(days int, regions ...string) error {
 }
 
 // verdict returns what the user's home lists about them, or nil.
-func (j *journey) verdict() (*admin.Roamer, error) {
+func (j *journey) verdict() (*roaming.Roamer, error) {
 	all, err := j.world.Region(j.home).Admin().Roamers(j.ctx)
 	j.isCalm = j.isCalm && all.Paused == ""
-	if i := slices.IndexFunc(all.Users, func(r admin.Roamer) bool { return r.User == j.actor() }); i >= 0 {
+	if i := slices.IndexFunc(all.Users, func(r roaming.Roamer) bool { return r.User == j.actor() }); i >= 0 {
 		return &all.Users[i], err
 	}
 	return nil, err

@@ -1,4 +1,4 @@
-package admin
+package follow
 
 import (
 	"context"
@@ -14,8 +14,8 @@ import (
 	"github.com/parley-chat/parley/region/homes"
 )
 
-// followCalls are what a Follower asks of other regions.
-var followCalls = regioncall.Set[*Follower]{}
+// calls are what a Follower asks of other regions.
+var calls = regioncall.Set[*Follower]{}
 
 // replicationTimeout bounds the wait for the other regions' rows before a move.
 const replicationTimeout = 10 * time.Second
@@ -23,8 +23,8 @@ const replicationTimeout = 10 * time.Second
 // followTimeout bounds the move of a user and their bots. The next attempt resumes it.
 const followTimeout = 10 * time.Minute
 
-// FollowSettings are the settings by which homes follow users.
-type FollowSettings struct {
+// Settings are the settings by which homes follow users.
+type Settings struct {
 	IsOn   bool // the region moves users by itself
 	Period time.Duration
 	Zones  map[string][]string
@@ -53,15 +53,15 @@ type Follower struct {
 	// Audit calls move between two writes to the audit log, unless the first write fails.
 	Audit func(ctx context.Context, user, to string, move func() error) error
 
-	settings atomic.Pointer[FollowSettings]
+	settings atomic.Pointer[Settings]
 	health   healthCache
 }
 
 // SetSettings changes the settings. It must be called before the node serves, and Period can't change later.
-func (f *Follower) SetSettings(s FollowSettings) { f.settings.Store(&s) }
+func (f *Follower) SetSettings(s Settings) { f.settings.Store(&s) }
 
 // AddCallsTo adds what other regions may ask of this node.
-func (f *Follower) AddCallsTo(handlers regioncall.Handlers) { followCalls.AddTo(handlers, f) }
+func (f *Follower) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handlers, f) }
 
 // Move moves a user in a result of Roamers, with their bots. It fails if they wouldn't move anymore. The caller audits
 // the move.

@@ -1,4 +1,4 @@
-package admin
+package follow
 
 import (
 	"context"
@@ -15,7 +15,7 @@ import (
 // Trouble in any region sends its clients to others, and a move waits for every region. So visits count, and homes
 // follow users, only while all regions are healthy.
 
-var healthCall = regioncall.Declare(followCalls, "follow/health", (*Follower).checkHealthHere)
+var healthCall = regioncall.Declare(calls, "follow/health", (*Follower).checkHealthHere)
 
 const (
 	// settleTime is how long after an outage clients may still arrive in the wrong region.

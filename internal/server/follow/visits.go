@@ -1,4 +1,4 @@
-package admin
+package follow
 
 import (
 	"context"
@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/regioncall"
 )
 
-var visitsCall = regioncall.Declare(followCalls, "follow/visits", (*Follower).visitsHere)
+var visitsCall = regioncall.Declare(calls, "follow/visits", (*Follower).visitsHere)
 
 // visitsRequest names the user of visitsCall.
 type visitsRequest struct {

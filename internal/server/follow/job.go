@@ -1,4 +1,4 @@
-package admin
+package follow
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 const (
 	// roundsPerDay is how often a shard's leader looks for users to move, so that it finds most of them offline.
 	roundsPerDay = 24
-	// movesPerRound is how many users of a shard move in one round, and ParallelFollows how many at the same time.
-	movesPerRound, ParallelFollows = 200, 8
+	// movesPerRound is how many users of a shard move in one round, and ParallelMoves how many at the same time.
+	movesPerRound, ParallelMoves = 200, 8
 )
 
 // Run expires visits and, if the setting is on, moves users to the regions through which they connect. It works
@@ -92,7 +92,7 @@ func (f *Follower) dueAmong(ctx context.Context, records []*logpb.Roamer) ([]Roa
 // followAll moves users, a few at a time. It stops once the setting is off or a region is unhealthy. A user whose move
 // fails doesn't hold up the others.
 func (f *Follower) followAll(ctx context.Context, due []Roamer) (failure error) {
-	for some := range slices.Chunk(due, ParallelFollows) {
+	for some := range slices.Chunk(due, ParallelMoves) {
 		if !f.settings.Load().IsOn {
 			break
 		}

@@ -1,4 +1,4 @@
-package admin
+package follow
 
 import (
 	"context"
@@ -11,14 +11,14 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// ServiceBackups is the name of scheduled backups in FollowSettings.Services.
+// ServiceBackups is the name of scheduled backups in Settings.Services.
 const ServiceBackups = "scheduled backups"
 
-var offerCall = regioncall.Declare(followCalls, "follow/offer", (*Follower).offerHere)
+var offerCall = regioncall.Declare(calls, "follow/offer", (*Follower).offerHere)
 
 // offer is what a region has for the users whose homes would follow them there.
 type offer struct {
-	Services []string `json:"services"` // as in FollowSettings
+	Services []string `json:"services"` // as in Settings
 	IsClosed bool     `json:"closed"`
 }
 
