@@ -32,7 +32,8 @@
 //
 // Readers of the commit log, and other background work:
 //
-//	link                          replication, relays and detours between regions
+//	link                          replication and relays between regions
+//	link/internal/routing         the paths between regions: probes, detours and tunnels
 //	store                         the history database
 //	files                         file storage
 //	search                        the search index

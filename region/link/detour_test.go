@@ -29,7 +29,10 @@ func TestDetourIsTakenWithinFiveSecondsAndLeftAgain(t *testing.T) {
 				t.Log("detour after", w.reaches(ap, limit))
 				time.Sleep(2 * holdTime) // virtual time
 				s := w.nodes[us].Statuses(t.Context())[1]
-				require.Equal(t, Status{Region: eu, Node: eu + ":1", URL: "https://eu-west.example.net", Via: ap, RoundTrip: 306 * time.Millisecond}, s)
+				require.Equal(t, Status{
+					Region: eu, Node: eu + ":1", URL: "https://eu-west.example.net",
+					Via: ap, RoundTrip: 306 * time.Millisecond,
+				}, s)
 				require.False(t, w.nodes[us].IsUnreachable(eu))
 				require.Equal(t, distance, w.nodes[us].RoundTrips()[eu], "clients choose the nearest region by it")
 				require.Equal(t, map[string]int{us: 1, eu: 1}, w.nodes[ap].service.Tunnels())

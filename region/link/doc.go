@@ -4,8 +4,8 @@
 // For each other region and shard, one reader follows the log there, from the position in this region's log. It writes
 // the rows for this region in one entry with the new position. Without a valid position, the regions reconcile first.
 //
-// All calls to a region go through its router (router.go), which probes the direct link. If that is broken or slow, the
-// router takes a detour: a third region copies the bytes of the connection (tunnel_service.go).
+// All calls to a region go through its router (package routing), which takes a detour through a third region if the
+// direct link is broken or slow.
 //
 // # Guarantees
 //
@@ -21,15 +21,9 @@
 //   - A pinned room is sent only to regions that it lists, and that name its zone in their request: see zones.go.
 //   - A broken link is detected within 5 s, and retried until it works. Until then requests fail with ErrUnavailable.
 //   - A reader that keeps failing although the region responds is reported with its error: see stuck.go.
-//   - If a permitted third region reaches both ends of a broken link, a detour is in use within 5 s, or 8 s if the link
-//     was quiet (pace.go). A detour has one hop, and TLS and certificate checks remain end to end. Traffic returns when
-//     the link has been good for a while. With many links, several that break at once may take longer. So
-//     does a second change of route on a node with a congested link, which waits for 10 s of silence.
-//   - A low-bandwidth link isn't considered broken: streams, probes and requests stay alive as long as their bytes keep
-//     arriving, or are queued behind other bytes that do (package rpc, congestion.go). A link that drops only large
-//     packets is broken (packet_size.go).
+//   - Calls, readers and relays take a detour around a broken link, within the times that package routing states.
+//   - The status of a congested link doesn't wait behind its backlog: see lag.go.
 //   - Both ends of a link use BBR if the kernel offers it, and measure their packet loss: see packet_loss.go.
-//   - Each byte between two regions is counted once, by the node that dialed its connection: see traffic.go.
 //
 // # What a link carries
 //
@@ -48,10 +42,7 @@
 // state/replica_reconcile.go explains how the regions then compare their states, and lost_regions.go why they also do
 // so when a third region is lost.
 //
-// # Detours and outages
-//
-// A node that carries a detour connects only to addresses in its own links setting. When the path changes, streams
-// resume on the new path, and other calls get a minute to finish on the old one.
+// # Outages
 //
 // A region that goes down delays requests for about 3 s, or 5 s on a quiet link, until its connection is lost and none
 // of its addresses answers. Requests in progress then end, and new ones fail at once. A node that can't reach its own
@@ -62,12 +53,9 @@
 // Events that another region has accepted are not checked for permissions again. Package transport encrypts
 // connections.
 //
-// # Edge cases and reasons
-//
-//   - A one-way cut stalls TCP, so it is recorded as an incident in both directions.
-//
 // # Ownership
 //
-// Links owns its connections and readers. Close ends them. A Service only counts its tunnels, and remembers the
-// removed regions that greet it. Links.mu is locked before peer.mu, and path.mu last. The other locks are leaves.
+// Links owns its routers, relay connections and readers. Close ends them. A Service only counts its tunnels, and
+// remembers the removed regions that greet it. Links.mu is locked before peer.mu, and the locks of package routing
+// last. The other locks are leaves.
 package link

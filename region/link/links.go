@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -47,7 +48,7 @@ type Config struct {
 // Links holds a region's connections to all other regions.
 type Links struct {
 	cfg    Config
-	routes *Table // has the same regions as peers
+	routes *routing.Table // has the same regions as peers
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership
@@ -71,7 +72,7 @@ func New(cfg Config) (*Links, error) {
 		cfg.Steady = clock.NewSteady(cfg.Now)
 	}
 
-	routes := NewTable(Options{
+	routes := routing.NewTable(routing.Options{
 		Network:  cfg.Network,
 		Detours:  cfg.Detours,
 		OnDetour: cfg.OnDetour,

@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -33,7 +34,7 @@ type peer struct {
 	log     *slog.Logger
 	now     func() time.Time
 	clock   slo.Clock // how far the clock of the node that answers is ahead of this node's
-	conn    *Router
+	conn    *routing.Router
 	client  linkpb.RegionClient
 	ctx     context.Context // ends with the link to the region
 	running sync.WaitGroup
@@ -63,7 +64,7 @@ type peer struct {
 }
 
 // newPeer returns a peer that owns conn.
-func newPeer(name string, conn *Router, l *Links) *peer {
+func newPeer(name string, conn *routing.Router, l *Links) *peer {
 	cfg := l.cfg
 	p := &peer{
 		name:       name,

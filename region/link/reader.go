@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -189,7 +190,7 @@ func (r *reader) noteProgress() {
 // region that was never read may not exist yet.
 func (r *reader) markDown() {
 	lasted := time.Since(r.lastUp)
-	if r.onRestored == nil && r.shard == 0 && r.wasRead && lasted >= downAfter && r.peer.onIncident != nil {
+	if r.onRestored == nil && r.shard == 0 && r.wasRead && lasted >= routing.DownAfter && r.peer.onIncident != nil {
 		r.onRestored = r.peer.onIncident(slo.Incident{Kind: slo.KindLinkDown, Peer: r.peer.name}, lasted)
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"google.golang.org/grpc/metadata"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -208,7 +209,7 @@ func (r *Relay) Receive() (frames [][]byte, err error) {
 	}
 
 	if !errors.As(err, new(*CloseError)) {
-		err = cmp.Or[error](closedBy(r.stream.Trailer()), ExplainRerouted(r.ctx, err))
+		err = cmp.Or[error](closedBy(r.stream.Trailer()), routing.ExplainRerouted(r.ctx, err))
 	}
 	if status.Code(err) == codes.Unavailable {
 		r.conn.route.NoteStall()

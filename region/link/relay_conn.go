@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -14,7 +15,7 @@ import (
 type relayConn struct {
 	conn   *grpc.ClientConn
 	client linkpb.RegionClient
-	route  *Route
+	route  *routing.Route
 
 	// Guarded by peer.mu.
 	relays       int         // in progress
@@ -33,7 +34,7 @@ func (p *peer) acquireRelayConn() (*relayConn, error) {
 			return nil, err
 		}
 		c := &relayConn{conn: conn, client: linkpb.NewRegionClient(conn), route: route}
-		c.stopWatching = context.AfterFunc(route.Replaced(), func() { _ = p.retireRelayConn(c) }) // it is not used again
+		c.stopWatching = context.AfterFunc(route.Replaced(), func() { _ = p.retireRelayConn(c) }) // not used again
 		p.relayConn = c
 	}
 

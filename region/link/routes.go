@@ -1,6 +1,16 @@
 package link
 
-import "github.com/parley-chat/parley/region/commitlog/logpb"
+import (
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/link/internal/routing"
+)
+
+// Detours says which regions may carry the traffic between two others. The zero value permits all.
+type Detours = routing.Detours
+
+// ErrRerouted ends a call or a relay because traffic to its region takes another path now. A new attempt uses that
+// path.
+var ErrRerouted = routing.ErrRerouted
 
 // SetDetours replaces Config.Detours. Detours and tunnels that are no longer permitted end within seconds.
 func (l *Links) SetDetours(d Detours) { l.routes.SetDetours(d) }

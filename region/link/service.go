@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -49,7 +50,7 @@ type Service struct {
 	opened       chan struct{}
 	region       *region.Region
 	relayHandler RelayHandler
-	tunnels      *TunnelService
+	tunnels      *routing.TunnelService
 	links        atomic.Pointer[Links] // nil before CarryDetours
 	removed      removedCallers
 }
@@ -58,7 +59,7 @@ var _ linkpb.RegionServer = (*Service)(nil)
 
 // Register adds the service to a server.
 func Register(s *grpc.Server) *Service {
-	service := &Service{opened: make(chan struct{}), tunnels: RegisterTunnelService(s)}
+	service := &Service{opened: make(chan struct{}), tunnels: routing.RegisterTunnelService(s)}
 	s.RegisterService(rpc.WithForwarding(linkpb.Region_ServiceDesc, "Page", "Search"), service)
 	return service
 }

@@ -1,4 +1,4 @@
-package link
+package routing
 
 import (
 	"context"
@@ -17,6 +17,9 @@ import (
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
+
+// The regions of a world. The round trips are 70 ms from us to eu, and 306 ms through ap.
+const us, eu, ap, sa = "us-east", "eu-west", "ap-south", "sa-east"
 
 // world has regions that only route, with mutual TLS and the delays of real regions. It needs virtual time.
 type world struct {

@@ -1,4 +1,4 @@
-package link
+package routing
 
 import (
 	"context"
@@ -8,8 +8,8 @@ import (
 )
 
 const (
-	// downAfter is how long the direct link must be unresponsive before it counts as down.
-	downAfter = 4 * time.Second
+	// DownAfter is how long the direct link must be unresponsive before it counts as down.
+	DownAfter = 4 * time.Second
 	// slowAfter is how long all of the link's round trips must be clearly longer than usual before it counts as slow.
 	slowAfter = 3 * time.Second
 	// A link is flapping after minStalls stalls, each within stallMemory of the previous one, and with a usual round
@@ -52,7 +52,7 @@ func (q *quality) add(answeredAt time.Time, roundTrip time.Duration) {
 	if isStall {
 		q.lastStall = answeredAt
 	}
-	if answeredAt.Sub(q.answeredAt) >= downAfter || q.isSlow() {
+	if answeredAt.Sub(q.answeredAt) >= DownAfter || q.isSlow() {
 		// A down or slow link is a separate incident, not flapping.
 		q.stalls = 0
 		q.lastStall = time.Time{}
@@ -80,7 +80,7 @@ func (q *quality) judge(now time.Time) (kind string, since time.Time) {
 	switch {
 	case q.answeredAt.IsZero():
 		return "", time.Time{}
-	case now.Sub(q.answeredAt) >= downAfter:
+	case now.Sub(q.answeredAt) >= DownAfter:
 		return slo.KindLinkDown, q.answeredAt
 	case q.isSlow():
 		return slo.KindLinkSlow, q.slowSince
@@ -110,7 +110,7 @@ func (r *Router) WatchQuality(ctx context.Context, onIncident func(slo.Incident,
 			return
 		case wasQuiet && !q.answeredAt.IsZero(): // no probes were due
 			q = quality{usual: q.usual, answeredAt: time.Now()}
-		case time.Since(before) > downAfter/2: // this process was paused, and knows nothing of that time
+		case time.Since(before) > DownAfter/2: // this process was paused, and knows nothing of that time
 			q = quality{}
 			started = time.Now()
 		}

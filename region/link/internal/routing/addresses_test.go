@@ -1,4 +1,4 @@
-package link
+package routing
 
 import (
 	"context"
@@ -37,10 +37,12 @@ type named struct {
 	address string
 }
 
-// Each connection begins with the next address. One that is silent holds up nobody for long, one that refuses not at all.
+// Each connection begins with the next address. One that is silent holds up nobody for long, one that refuses not at
+// all.
 func TestAddressesAreTriedInRotation(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		turns := &addressRotation{network: fakeAddresses{"a": nil, "b": errors.New("refused"), "d": nil}, addresses: []string{"a", "b", "silent", "d"}}
+		network := fakeAddresses{"a": nil, "b": errors.New("refused"), "d": nil}
+		turns := &addressRotation{network: network, addresses: []string{"a", "b", "silent", "d"}}
 		for _, want := range []struct {
 			address string
 			after   time.Duration

@@ -1,4 +1,4 @@
-package link
+package routing
 
 import (
 	"testing"
@@ -33,8 +33,8 @@ func TestDetourIsTakenOnlyWhenClearlyFaster(t *testing.T) {
 // A third region often saves a little, and between af-south and au-southeast 28 %.
 func TestHealthyLinksBetweenRealRegionsAreDirect(t *testing.T) {
 	regions := []string{
-		us, eu, ap, sa, "us-central", "us-west", "ca-central", "eu-central", "eu-north", "eu-south", "af-south", "me-south",
-		"ap-southeast", "ap-east", "ap-northeast", "au-southeast",
+		us, eu, ap, sa, "us-central", "us-west", "ca-central", "eu-central", "eu-north", "eu-south", "af-south",
+		"me-south", "ap-southeast", "ap-east", "ap-northeast", "au-southeast",
 	}
 	table, err := wan.Load("true", regions)
 	require.NoError(t, err)
@@ -163,7 +163,9 @@ func TestDetoursWorkAmongReleasedRegions(t *testing.T) {
 		w.settle()
 		require.Empty(t, w.begunDetours())
 		require.NoError(t, w.Cut(us, eu))
-		w.within(5*time.Second, "a detour", func() bool { return w.via(us, eu) == ap && w.call(us, eu, time.Second) == nil })
+		w.within(5*time.Second, "a detour", func() bool {
+			return w.via(us, eu) == ap && w.call(us, eu, time.Second) == nil
+		})
 		w.ResetAll()
 		w.reaches("", 2*minHold)
 	})
