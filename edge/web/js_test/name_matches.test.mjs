@@ -40,3 +40,11 @@ test('a name of several words matches the fellow members who have all of them', 
   await t.socket.answer('find', found());
   assert.deepEqual((await matches).people.map(({ user }) => user), ['cd']);
 });
+
+test('the name in a translated error is known from its arguments', async () => {
+  const t = await Tab.start();
+  const failure = { reason: 'name', message: '„Carol“ kann nicht gesucht werden.', text_args: { name: 'Carol' } };
+  const matches = nameMatches(t.client, failure, ['bob', 'Carol']);
+  await t.socket.answer('find', found());
+  assert.equal((await matches).name, 'Carol');
+});
