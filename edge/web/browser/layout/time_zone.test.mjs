@@ -56,7 +56,7 @@ async function openInBerlin() {
 
 test('times and days follow a new time zone without a reload', async () => {
   const { alice, flyTo, shows } = await openInBerlin();
-  await alice.page.keyboard.press('Control+Shift+M');
+  await alice.page.getByRole('button', { name: 'Activity' }).click();
   await shows('.day, .msg time', ['Today', '3:00 PM', '4:30 PM']);
   await shows('.activity-list :is(h3, time)', ['Today', '4:30 PM', '3:00 PM']);
 
