@@ -219,7 +219,7 @@ class AccountDialog {
     Boolean(pending) && h('p', { class: 'hint' }, t('{email} isn’t confirmed yet.', { email: pending ?? '' })));
   }
 
-  /** @param {Item[]} devices */
+  /** @param {Item[]} stored */
   #drawDevices(stored) {
     const devices = stored.map((device) => ({ ...device, name: deviceLabel(device.name) }));
     const signOut = async (/** @type {Item} */ { id, name }) => {

@@ -193,11 +193,11 @@ export function withNames(text, users, nameOf) {
 
 /**
  * Returns a message in one line, with the names of those whom it mentions, and in the direction of its sentence.
- * @param {{text: string, mentions?: string[]}} message
+ * @param {{text?: string, mentions?: string[]}} message
  * @param {string} author as for `parse`
  * @param {(user: string) => string} nameOf
  */
-export function inOneLine({ text, mentions: users = [] }, author, nameOf) {
+export function inOneLine({ text = '', mentions: users = [] }, author, nameOf) {
   const line = withNames(plain(text, author), users, nameOf);
   return hasRightToLeft(line) ? directed(line, directionOf(text, [...peopleOf(users, nameOf).values()])) : line;
 }
