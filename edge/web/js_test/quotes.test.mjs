@@ -55,3 +55,19 @@ test('a linked message stays while it is requested again, and other messages cau
   await respond(event(US, 2, 20, { text: 'second' }));
   assert.equal(text(), 'second');
 });
+
+test('a saved message is shown although its conversation is hidden', async () => {
+  const t = await Tab.start();
+  const hidden = '00000000-0000-4000-8000-000000000002';
+  const text = () => t.client.quotes.get(hidden, `${US}/2`)?.text;
+  assert.equal(t.client.quotes.get(hidden, `${US}/2`), null, 'a mere link causes no request');
+
+  await t.socket.frame({ t: 'notify', changed: 1, saved: [{ conv: hidden, ref: `${US}/2` }] });
+  text();
+  await settle();
+  const events = [event(US, 2, 20, { conv: hidden, text: 'kept' })];
+  await t.socket.answer('history', { t: 'page', conv: hidden, events });
+  await t.socket.answer('info', conversation({ id: hidden, kind: 'dm', head: `${US}:2`, hidden_upto: `${US}:2` }));
+  assert.equal(text(), 'kept');
+  assert.ok(!t.client.list().some(({ id }) => id === hidden));
+});

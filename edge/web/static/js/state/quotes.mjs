@@ -78,9 +78,11 @@ export class Quotes {
    * @param {string} id
    */
   get(conv, id) {
-    const { connection, directory, retries } = this.#client;
+    const { connection, directory, notify, retries } = this.#client;
     const [c, key] = [this.#client.get(conv), `${conv} ${id}`];
-    if (c ? !c.member : connection.welcome && !directory.more) return null;
+    // The list leaves out a hidden conversation, whose saved messages the user can still read.
+    const mayBeUnlisted = !connection.welcome || directory.more || notify.isSaved(conv, id);
+    if (c ? !c.member : !mayBeUnlisted) return null;
     if (this.#known.size >= MOST) this.#known.clear();
     const entry = this.#known.get(key) ?? { conv, id, isStale: true, retry: new Retry() };
     this.#known.set(key, entry);
