@@ -96,13 +96,16 @@ async function seeMentions(s) {
   await s.check();
 
   const { unread } = s.account.rooms.get(conv);
+  const texts = [];
   for (const ref of [undefined, s.tab.onScreen.at(-1)?.id]) {
-    await s.world.until(s.send(anyoneElse(s, conv), conv, { text: `${s.newWord()} @${ME}`, mentions: [ME], ref }));
+    const text = `${s.newWord()} @${ME}`;
+    texts.push(text);
+    await s.world.until(s.send(anyoneElse(s, conv), conv, { text, mentions: [ME], ref }));
   }
   await s.check();
 
   const room = s.account.rooms.get(conv);
-  const listed = s.account.unreadActivity.filter((/** @type {any} */ { event }) => event.conv === conv);
+  const listed = s.account.unreadActivity.filter((/** @type {any} */ { event }) => texts.includes(event.text));
   s.expect('mentions on other devices', [room.info.unread.mentions ?? 0, listed.length], [0, 0]);
   s.expect('first unread message', room.unread[0].id, unread[0].id);
   s.expect('badge', badgeOf(s.tab.client, s.tab.c).count, 0);

@@ -29,7 +29,7 @@ const BUDGETS = {
   changeRoom: { info: 2, members: 2, watch: 1, thread: SOME }, // info may say that a thread’s start has expired
   changeProfile: {},
   changePresence: {},
-  markThreadElsewhere: { activity: SOME, thread: SOME },
+  markThreadElsewhere: { activity: SOME, info: 1, thread: SOME }, // the mark may cover a mention in the room's count
   readElsewhere: { activity: SOME, info: SOME, members: SOME, thread: SOME },
   setElsewhere: { history: SOME },
   write: { ...AFTER_CHANGE, send: 1 },
