@@ -22,6 +22,7 @@ export const ME = 'ann';
 export const OWNER = 'ben';
 export const HOMES = { ann: 'aa', amy: 'aa', abe: 'aa', ben: 'bb', bea: 'bb', bob: 'bb' };
 const QUIET = 1600; // ms without a frame, after which no mark or request waits
+const DIALOG_DELAY = 100; // ms in which a dialog learns of a change, such as a presence that has just arrived
 const BUSY = 90_000; // ms after which tabs must have become quiet
 const SLOW = 7000; // ms within which presence changes
 export const AFTER_FAULTS = 45_000; // ms within which all retries are done
@@ -286,7 +287,7 @@ export class Scenario extends Dice {
     yield* equal('stuck in the outbox', client.outbox.items.filter(isStuck).map(({ key }) => key), []);
     yield* equal('repeated alerts', alerts.filter((id, i) => alerts.indexOf(id) < i), []);
     yield* equal('signed out', tab.isSignedOut, false);
-    yield* equal('stale dialog', tab.isDialogStale, false);
+    yield* equal('stale dialog', this.world.time.t - tab.dialogStaleSince > DIALOG_DELAY, false);
     if (!this.hadFaults) yield* equal('toasts', tab.notices.filter((text) => !/deleted “/.test(text)), []);
     alerts.length = 0;
 

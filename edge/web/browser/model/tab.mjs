@@ -38,8 +38,8 @@ export class Tab {
   isSignedOut = false;
   /** Whether the server keeps the user's settings, once it has responded. */
   hasSettings;
-  /** Whether the state has changed since a dialog, which draws itself, was last told of a change. */
-  isDialogStale = false;
+  /** When the first change happened that a dialog, which draws itself, hasn't been told of. */
+  dialogStaleSince = Infinity;
   window = new EventTarget();
   /** The conversation of each jump that hasn't ended. */
   #jumping = [];
@@ -74,7 +74,7 @@ export class Tab {
       store,
       on: {
         changed: () => {
-          this.isDialogStale = true;
+          this.dialogStaleSince = Math.min(this.dialogStaleSince, world.time.t);
           this.#changed();
         },
         notice: (text) => this.notices.push(text),
@@ -112,7 +112,7 @@ export class Tab {
       });
       this.window.dispatchEvent(new Event('pageshow'));
     });
-    client.onChange(() => { this.isDialogStale = false; });
+    client.onChange(() => { this.dialogStaleSince = Infinity; });
 
     client.onFrame('welcome', async () => {
       client.thread?.resume();
