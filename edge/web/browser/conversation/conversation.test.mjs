@@ -17,7 +17,7 @@ test('messages are shown as text, never as markup, and addresses in them are lin
   send('bob', '<script>alert(1)</script>');
   await alice.receives('<script>alert(1)</script>');
   const made = await alice.page.locator('.bubble > p *').evaluateAll((all) => all.map((e) => e.outerHTML));
-  assert.deepEqual(made, ['<a href="https://example.org/a?b=1#c" target="_blank" rel="noopener noreferrer nofollow" tabindex="-1">https://example.org/a?b=1#c</a>']);
+  assert.deepEqual(made, ['<a href="https://example.org/a?b=1#c" dir="auto" tabindex="-1" target="_blank" rel="noopener noreferrer nofollow">https://example.org/a?b=1#c</a>']);
 });
 
 test('an alert has a colored bar, buttons and a bot badge, and an edit removes its layout', async () => {

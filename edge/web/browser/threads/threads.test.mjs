@@ -199,7 +199,7 @@ test('a room pages past a thread that fills raw pages, and asks before it loads 
   const { alice, room, summary } = await start(t, { author: 'bob', prepare });
   await alice.choose('Launch');
   await button(room, 'Show earlier messages').click();
-  await says(summary, /2500 replies/);
+  await says(summary, /2,500 replies/);
   await room.getByText('This is the beginning of the conversation.').waitFor();
 });
 
