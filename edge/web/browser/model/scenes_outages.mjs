@@ -15,7 +15,8 @@ async function endure(s, type, reads) {
   const sentBefore = s.network.sent.length;
   await s.world.pass(OUTAGE);
   const { length } = s.network.sent.slice(sentBefore).filter(({ t }) => t === type);
-  s.report(between(`${type} requests in an outage`, length, 3, reads * RETRIES));
+  const saved = type === 'history' ? s.tab.client.notify.saved.length : 0; // each is a read of its own
+  s.report(between(`${type} requests in an outage`, length, 3, (reads + saved) * RETRIES));
 }
 
 /**
