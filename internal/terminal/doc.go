@@ -6,6 +6,7 @@
 //	linechat   the mode for pipes and scripts
 //	chatlogin  sign-in, through a browser or with a password
 //	chate2e    end-to-end encryption for both modes
+//	mention    decides whom the names after an @ mean
 //	roomname   finds the room for --with #NAME
 //	stall      timeouts that start again while requests make progress
 package terminal

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/mention"
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -90,11 +91,11 @@ func (m *model) completeCommand(text string) (tea.Cmd, bool) {
 
 // completeMention completes the name after the last @. Words after it count if they continue someone's name.
 func (m *model) completeMention(before string) (tea.Cmd, bool) {
-	found := mentionStart.FindAllStringIndex(before, -1)
-	if len(found) == 0 || strings.HasSuffix(before, " ") {
+	name, isFound := mention.LastName(before)
+	if !isFound || strings.HasSuffix(before, " ") {
 		return nil, false
 	}
-	typed := "@" + before[found[len(found)-1][1]:]
+	typed := "@" + name
 	users, areAll := m.knownMembers()
 	if c := m.currentConversation(); c != nil && !c.isDirect() {
 		users = append(users, event.MentionRoom)
@@ -134,7 +135,7 @@ func (m *model) completeUser(typed, prefix string, users []string, usesDirectory
 // comes last.
 func (m *model) userSuggestions(typed, prefix string, users []string) []suggestion {
 	query := fold.Text(strings.TrimLeft(typed, `@"`))
-	if first, _ := utf8.DecodeRuneInString(query); !isUnspaced(first) {
+	if first, _ := utf8.DecodeRuneInString(query); !mention.IsUnspaced(first) {
 		query = " " + query // otherwise a word may begin at any character
 	}
 
