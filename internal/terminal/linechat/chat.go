@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/edge/client/e2e"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/terminal/chate2e"
+	"github.com/parley-chat/parley/internal/terminal/mention"
 	"github.com/parley-chat/parley/internal/terminal/roomname"
 	"github.com/parley-chat/parley/internal/terminal/stall"
 	"github.com/parley-chat/parley/internal/text/escape"
@@ -62,6 +63,10 @@ type Chat struct {
 	sealed     *e2e.Inbox    // events of encrypted conversations
 	hasSealed  chan struct{} // signals that one was added
 	skipped    []string      // members who couldn't read the latest message; owned by Run
+
+	// Owned by Run.
+	members          mention.People
+	membersFetchedAt time.Time
 
 	// Owned by the handlers.
 	hasOutage bool                // some conversations are unavailable
@@ -229,10 +234,10 @@ func (c *Chat) sendLine(ctx context.Context, line string) error {
 		return fmt.Errorf("%q has %w", clip(line), ErrNoRecipient)
 	}
 
-	message := wire.Send{Conv: c.to, Kind: event.KindMessage, Text: line, Mentions: client.Mentions(line)}
+	message := wire.Send{Conv: c.to, Kind: event.KindMessage, Text: line, Mentions: c.mentionsIn(ctx, line)}
 	if c.to.IsEncrypted() {
 		var err error
-		if message, err = c.seal(ctx, line); err != nil {
+		if message, err = c.seal(ctx, line, message.Mentions); err != nil {
 			return errors.Join(err, c.finish(ctx))
 		}
 	}

@@ -85,10 +85,13 @@ func (c *Chat) printRemark(text string) {
 }
 
 // seal returns the encrypted message for a line. The client resends exactly that until it is answered.
-func (c *Chat) seal(ctx context.Context, line string) (wire.Send, error) {
+func (c *Chat) seal(ctx context.Context, line string, mentions []string) (wire.Send, error) {
 	ctx, cancel := stall.WithTimeout(ctx, c.client, responseTimeout)
 	defer cancel()
-	f, skipped, err := c.encryption.Seal(ctx, e2e.Draft{Conv: c.to, Text: line})
+
+	draft := e2e.Draft{Conv: c.to, Text: line}
+	draft.Mentions = append([]string{}, mentions...) // if nil, names in doubt would be taken from the text
+	f, skipped, err := c.encryption.Seal(ctx, draft)
 	if err != nil {
 		return f, fmt.Errorf("not sent: %q: %w", clip(line), err)
 	}

@@ -19,6 +19,8 @@ var (
 	usernameStart = regexp.MustCompile(`^[A-Za-z0-9._:@-]*`)
 	// nextWord matches a text that goes on with another word.
 	nextWord = regexp.MustCompile(`^\p{Zs}+\pL`)
+	// fullName matches a text that begins like "Alex Kim".
+	fullName = regexp.MustCompile(`^[\w.-]{1,40}\w\p{Zs}\p{Lu}\p{Ll}`)
 	// everyone has the names that mention all members.
 	everyone = []string{"room", "here", "channel"}
 )
@@ -73,10 +75,26 @@ func (p People) isInDoubt(text string) bool {
 		rest, isTyped := strings.CutPrefix(typed, name)
 		return !isExact || (isTyped && !continuesWord(rest))
 	})
+	if hasRival || isExact || word == strings.ToLower(word) {
+		return hasRival
+	}
 
-	isKnown := isExact || p.Profiles[word].Name != ""
-	mayBeGivenName := !p.AreAll && !isKnown && word != strings.ToLower(word) && nextWord.MatchString(text[len(word):])
-	return hasRival || mayBeGivenName
+	// The capitalized word may be a given name, even if no known member has that name.
+	if p.AreAll {
+		return fullName.MatchString(text) && !p.isDisplayName(word)
+	}
+	return p.Profiles[word].Name == "" && nextWord.MatchString(text[len(word):])
+}
+
+// isDisplayName reports whether a word is the whole display name of one of the users.
+func (p People) isDisplayName(word string) bool {
+	hasName := func(user string) bool { return strings.EqualFold(p.Profiles[user].Name, word) }
+	return slices.ContainsFunc(p.Users, hasName)
+}
+
+// HasFullName reports whether a text has a mention that looks like a full name and begins like a username.
+func HasFullName(text string) bool {
+	return slices.ContainsFunc(mentionPositions(text), func(at int) bool { return fullName.MatchString(text[at:]) })
 }
 
 // Replace replaces the name in each mention of one of the users, except in code and links. The function gets the user

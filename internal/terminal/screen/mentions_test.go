@@ -28,10 +28,18 @@ func TestANameInDoubtMentionsNobody(t *testing.T) {
 		{small, "＠Alex Weber", []string{"alex"}},
 		{small, "@alex hi", []string{"alex"}},
 		{small, "@Alex hi, @alex kim, @민준", nil},
+		{small, "@Bob Stone", nil},
+		{small, "@bob Stone is here", []string{"bob"}},
 		{large, "@Alex Kim", nil},
 		{large, "@alex hi, @Carol!", []string{"alex", "Carol"}},
 	} {
 		require.Equal(t, c.want, m.mentionsIn(c.in, c.text), c.text)
 	}
 	require.Len(t, m.userSuggestions("@민준", "@", small.roster.users), 1)
+}
+
+func TestEncryptionAddsNoMentionThatIsInDoubt(t *testing.T) {
+	draft, err := new(conversation).draftOf(&outgoing{Send: wire.Send{Text: "@Alex Kim"}})
+	require.NoError(t, err)
+	require.Equal(t, []string{}, draft.Mentions, "nil would take them from the text")
 }

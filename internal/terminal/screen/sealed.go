@@ -228,7 +228,8 @@ func joinRemarks(a, b string) string { return strings.TrimSpace(a + " " + b) }
 
 // draftOf returns what is to be encrypted of an outgoing event, without its new files.
 func (c *conversation) draftOf(o *outgoing) (*e2e.Draft, error) {
-	d := &e2e.Draft{Conv: o.Conv, Key: o.Key, Kind: o.Kind, Text: o.Text, InThread: o.InThread, Mentions: o.Mentions}
+	d := &e2e.Draft{Conv: o.Conv, Key: o.Key, Kind: o.Kind, Text: o.Text, InThread: o.InThread}
+	d.Mentions = append([]string{}, o.Mentions...) // if nil, names in doubt would be taken from the text
 	if o.Ref.IsZero() {
 		return d, nil
 	}
