@@ -17,6 +17,8 @@ const nameOf = (user) => NAMES[user] ?? '';
 test('a whole name mentions its owner, and a given name or a name in doubt mentions nobody', () => {
   for (const [text, want] of [
     ['@Alex Kim, hi', 'kim'], ['@Alex Weber', 'alex'], ['@alex hi', 'alex'], ['@Bob hi', 'bob'], ['@Alex hi'],
+    ['@Bob Stone'], ['@bob Stone is here', 'bob'], ['@Bob I agree', 'bob'], ['@Bob, Stone is here', 'bob'],
+    ['@Here Please look', '@active'], ['@Strauss Please look', 'strauss'],
     ['@alex kim'], ['@太郎'], ['@민준'], ['@김민준님', 'minjun'], ['@José'], ['@STRAUSS', 'strauss'],
     ['@田中太郎さん', 'taro'], ['＠田中\u3000太郎', 'taro'], ['@田中さん', 'tanaka'], ['@ﾔﾏﾀﾞさん', 'yamada'], ['@ﾔﾏﾀ'],
     ['確認＠bob、お願い', 'bob'], ['＠ｂｏｂ', 'bob'], ['＠room', '@room'], ['ｍｅ＠ｂｏｂ'], ['@أَحْمَد علي، مرحبا', 'ahmed'],
@@ -24,6 +26,10 @@ test('a whole name mentions its owner, and a given name or a name in doubt menti
     assert.equal(addressed(text, MEMBERS, true, nameOf)?.join(), want, text);
     assert.equal(mentions(text, new Map(Object.entries(NAMES))).map((part) => part.text).join(''), text);
   }
+});
+
+test('readers mark the mention that a sender has made, even if it looks like a full name', () => {
+  assert.equal(mentions('@Bob Please look', new Map([['bob', 'Bob Lee']]))[0].user, 'bob');
 });
 
 test('while some members are unknown, a word that may begin a name mentions nobody', () => {
@@ -69,6 +75,7 @@ test('a message waits for the members whom its names may mean', async () => {
 for (const [what, inRoom, inDirectory, want] of [
   ['mentions a member beyond the first page', found('alex', 'kim'), found('kim'), ['kim']],
   ['mentions nobody if he is no member', found('alex'), found('kim'), undefined],
+  ['mentions nobody if nobody has that name', found('alex'), found(), undefined],
   ['mentions nobody with an earlier server', { ...found('kim'), conv: undefined }, found('kim'), undefined],
   ['mentions nobody if the search fails', { t: 'error', code: 'unavailable', message: '' }, found(), undefined],
 ]) {

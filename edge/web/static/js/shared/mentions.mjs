@@ -116,16 +116,33 @@ const isGivenNameOfOther = (user, people) =>
   [...people].some(([other, name]) => other !== user && keyOf(name).startsWith(`${user.toLowerCase()} `));
 
 /**
+ * Returns whom the text after an @ mentions when it is sent. "@Alex Kim" doesn't mention alex, who is Alex Weber, even
+ * if no Alex Kim is known. Readers use bestMatch, because the sender has already decided.
+ * @param {string} rest
+ * @param {People} people
+ */
+function sureMatch(rest, people) {
+  const match = bestMatch(rest, people);
+  if (!match || isGroup(match.user)) return match;
+
+  const typed = rest.slice(0, match.length);
+  const isWhole = typed === match.user || lengthsIn(rest)(people.get(match.user) ?? '') === match.length;
+  const mayBeGivenName = /[A-Z]/.test(typed) && fullNameIn(rest).startsWith(typed);
+  return mayBeGivenName && !isWhole ? null : match;
+}
+
+/**
  * Splits a text into {text} and, for mentions, {text, user, name}. The name is what to show after the @.
  * @param {string} text
  * @param {People} people
+ * @param {typeof bestMatch} [matchOf]
  * @returns {{text: string, user?: string, name?: string}[]}
  */
-export function mentions(text, people) {
+export function mentions(text, people, matchOf = bestMatch) {
   const parts = [];
   let at = 0;
   for (const { index } of text.matchAll(MENTION)) {
-    const match = index >= at && bestMatch(text.slice(index + 1), people);
+    const match = index >= at && matchOf(text.slice(index + 1), people);
     if (!match) continue;
     if (index > at) parts.push({ text: text.slice(at, index) });
     at = index + 1 + match.length;
@@ -234,7 +251,7 @@ export function addressed(text, members, areAll, nameOf = () => '') {
   const prose = proseOf(text);
   if (prose.length === 0) return undefined;
   const people = peopleOf([...members.map(({ user }) => user), ROOM, ACTIVE], nameOf);
-  const usersIn = (words) => (areAll ? mentions(words, people).flatMap(({ user }) => user ?? [])
+  const usersIn = (words) => (areAll ? mentions(words, people, sureMatch).flatMap(({ user }) => user ?? [])
     : afterEachAt(words).flatMap((rest) => usernameAmongUnknown(rest, people)));
   const users = [...new Set(prose.flatMap(usersIn))].slice(0, MOST);
   return users.length > 0 ? users : undefined;
