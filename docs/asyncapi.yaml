@@ -2061,7 +2061,7 @@ components:
         mentions_in_threads: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that stays in threads.' }
         more_only_in_threads: { type: boolean, description: 'Despite `more`, the counts are complete outside threads.' }
         edited: { $ref: '#/components/schemas/editedMentions' }
-        read_mentions: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The mentions outside threads that are after `read`, but that their thread''s mark covers. They count in `messages`, but not as mentions.' }
+        read_ahead: { type: array, items: { $ref: '#/components/schemas/eventId' }, description: 'The mentions (including `@active`) and direct messages that are after `read`, but that their thread''s mark covers. They don''t count as mentions. In a direct conversation, they don''t count in `messages` either.' }
     editedMentions:
       type: object
       description: 'The mention counts by each message''s latest edit. Omitted if edits make no difference.'

@@ -1242,9 +1242,9 @@ type Unread struct {
 	// Despite `more`, the counts are complete outside threads.
 	MoreOnlyInThreads bool
 	Edited            *EditedMentions
-	// The mentions outside threads that are after `read`, but that their thread's mark covers. They count in
-	// `messages`, but not as mentions.
-	ReadMentions []event.ID
+	// The mentions (including `@active`) and direct messages that are after `read`, but that their thread's mark
+	// covers. They don't count as mentions. In a direct conversation, they don't count in `messages` either.
+	ReadAhead []event.ID
 }
 
 func appendUnread(dst []byte, f Unread) []byte {
@@ -1271,8 +1271,8 @@ func appendUnread(dst []byte, f Unread) []byte {
 	if f.Edited != nil {
 		dst = appendEditedMentions(append(dst, `,"edited":`...), *f.Edited)
 	}
-	if len(f.ReadMentions) > 0 {
-		dst = appendItems(append(dst, `,"read_mentions":`...), f.ReadMentions, appendID)
+	if len(f.ReadAhead) > 0 {
+		dst = appendItems(append(dst, `,"read_ahead":`...), f.ReadAhead, appendID)
 	}
 	return endObject(dst, start)
 }
@@ -1286,7 +1286,7 @@ func (r *reader) unread() (f Unread) {
 	f.MentionsInThreads = int(r.number("mentions_in_threads"))
 	f.MoreOnlyInThreads = r.boolean("more_only_in_threads")
 	f.Edited = optObject(r, "edited", (*reader).editedMentions)
-	f.ReadMentions = r.eventIDs("read_mentions")
+	f.ReadAhead = r.eventIDs("read_ahead")
 	return f
 }
 

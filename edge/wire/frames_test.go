@@ -313,7 +313,7 @@ func serverFrames() []ServerFrame {
 			Messages: 200, More: true, MoreOnlyInThreads: true, Edited: &EditedMentions{Mentions: 2, MentionsInThreads: 1},
 		}},
 		&Conversation{ID: convA, Kind: event.ConvRoom, Unread: &Unread{Messages: 1, Mentions: 1, Edited: &EditedMentions{}}},
-		&Conversation{ID: convA, Kind: event.ConvRoom, Unread: &Unread{Messages: 2, ReadMentions: []event.ID{hidden.Ref}}},
+		&Conversation{ID: convA, Kind: event.ConvRoom, Unread: &Unread{Messages: 2, ReadAhead: []event.ID{hidden.Ref}}},
 		&Thread{Re: 27, Conv: convA, Root: hidden.Ref},
 		&Threads{Re: 28, Threads: []*Thread{thread}, Next: "next", Incomplete: true},
 		&ThreadMark{Conv: convA, Root: hidden.Ref, Following: true, Read: curA},

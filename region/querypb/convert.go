@@ -55,7 +55,7 @@ func FromViews(views []*state.View) []*View {
 			x.Unread.InThreads = uint32(u.InThreads)
 			x.Unread.MentionsInThreads = uint32(u.MentionsInThreads)
 			x.Unread.MoreOnlyInThreads = u.MoreOnlyInThreads
-			x.Unread.ReadMentions = logpb.FromIDs(u.ReadMentions)
+			x.Unread.ReadAhead = logpb.FromIDs(u.ReadAhead)
 			if e := u.Edited; e != nil {
 				x.Unread.Edited = &EditedMentions{
 					Mentions:          uint32(e.Mentions),
@@ -130,7 +130,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 			out[i].Unread.InThreads = int(u.GetInThreads())
 			out[i].Unread.MentionsInThreads = int(u.GetMentionsInThreads())
 			out[i].Unread.MoreOnlyInThreads = u.GetMoreOnlyInThreads()
-			out[i].Unread.ReadMentions = logpb.ToIDs(u.GetReadMentions())
+			out[i].Unread.ReadAhead = logpb.ToIDs(u.GetReadAhead())
 			if e := u.GetEdited(); e != nil {
 				out[i].Unread.Edited = &state.EditedMentions{
 					Mentions:          int(e.GetMentions()),

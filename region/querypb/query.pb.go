@@ -4105,7 +4105,7 @@ type Unread struct {
 	MentionsInThreads uint32                 `protobuf:"varint,1701,opt,name=mentions_in_threads,json=mentionsInThreads,proto3" json:"mentions_in_threads,omitempty"`
 	MoreOnlyInThreads bool                   `protobuf:"varint,1702,opt,name=more_only_in_threads,json=moreOnlyInThreads,proto3" json:"more_only_in_threads,omitempty"`
 	Edited            *EditedMentions        `protobuf:"bytes,1703,opt,name=edited,proto3" json:"edited,omitempty"`
-	ReadMentions      []*logpb.Pos           `protobuf:"bytes,1704,rep,name=read_mentions,json=readMentions,proto3" json:"read_mentions,omitempty"`
+	ReadAhead         []*logpb.Pos           `protobuf:"bytes,1704,rep,name=read_ahead,json=readAhead,proto3" json:"read_ahead,omitempty"`
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -4189,9 +4189,9 @@ func (x *Unread) GetEdited() *EditedMentions {
 	return nil
 }
 
-func (x *Unread) GetReadMentions() []*logpb.Pos {
+func (x *Unread) GetReadAhead() []*logpb.Pos {
 	if x != nil {
-		return x.ReadMentions
+		return x.ReadAhead
 	}
 	return nil
 }
@@ -4617,7 +4617,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05topic\x18\xbe\x06 \x01(\tR\x05topic\x128\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x01(\v2\x1b.parley.log.v1.RoomSettingsR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xcb\x02\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xc5\x02\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\rR\bmessages\x12\x1a\n" +
 	"\bmentions\x18\x02 \x01(\rR\bmentions\x12\x12\n" +
@@ -4626,8 +4626,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"in_threads\x18\xa4\r \x01(\rR\tinThreads\x12/\n" +
 	"\x13mentions_in_threads\x18\xa5\r \x01(\rR\x11mentionsInThreads\x120\n" +
 	"\x14more_only_in_threads\x18\xa6\r \x01(\bR\x11moreOnlyInThreads\x128\n" +
-	"\x06edited\x18\xa7\r \x01(\v2\x1f.parley.query.v1.EditedMentionsR\x06edited\x128\n" +
-	"\rread_mentions\x18\xa8\r \x03(\v2\x12.parley.log.v1.PosR\freadMentions\"\\\n" +
+	"\x06edited\x18\xa7\r \x01(\v2\x1f.parley.query.v1.EditedMentionsR\x06edited\x122\n" +
+	"\n" +
+	"read_ahead\x18\xa8\r \x03(\v2\x12.parley.log.v1.PosR\treadAhead\"\\\n" +
 	"\x0eEditedMentions\x12\x1a\n" +
 	"\bmentions\x18\x01 \x01(\rR\bmentions\x12.\n" +
 	"\x13mentions_in_threads\x18\x02 \x01(\rR\x11mentionsInThreadsB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
@@ -4843,7 +4844,7 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	82,  // 108: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
 	51,  // 109: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
 	37,  // 110: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	52,  // 111: parley.query.v1.Unread.read_mentions:type_name -> parley.log.v1.Pos
+	52,  // 111: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
 	112, // [112:112] is the sub-list for method output_type
 	112, // [112:112] is the sub-list for method input_type
 	112, // [112:112] is the sub-list for extension type_name

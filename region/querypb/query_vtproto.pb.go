@@ -4633,9 +4633,9 @@ func (m *Unread) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
-	if len(m.ReadMentions) > 0 {
-		for iNdEx := len(m.ReadMentions) - 1; iNdEx >= 0; iNdEx-- {
-			size, err := m.ReadMentions[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
+	if len(m.ReadAhead) > 0 {
+		for iNdEx := len(m.ReadAhead) - 1; iNdEx >= 0; iNdEx-- {
+			size, err := m.ReadAhead[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
 			if err != nil {
 				return 0, err
 			}
@@ -6767,8 +6767,8 @@ func (m *Unread) SizeVT() (n int) {
 		l = m.Edited.SizeVT()
 		n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
-	if len(m.ReadMentions) > 0 {
-		for _, e := range m.ReadMentions {
+	if len(m.ReadAhead) > 0 {
+		for _, e := range m.ReadAhead {
 			l = e.SizeVT()
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
@@ -17098,7 +17098,7 @@ func (m *Unread) UnmarshalVT(dAtA []byte) error {
 			iNdEx = postIndex
 		case 1704:
 			if wireType != 2 {
-				return fmt.Errorf("proto: wrong wireType = %d for field ReadMentions", wireType)
+				return fmt.Errorf("proto: wrong wireType = %d for field ReadAhead", wireType)
 			}
 			var msglen int
 			for shift := uint(0); ; shift += 7 {
@@ -17125,8 +17125,8 @@ func (m *Unread) UnmarshalVT(dAtA []byte) error {
 			if postIndex > l {
 				return io.ErrUnexpectedEOF
 			}
-			m.ReadMentions = append(m.ReadMentions, &logpb.Pos{})
-			if err := m.ReadMentions[len(m.ReadMentions)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+			m.ReadAhead = append(m.ReadAhead, &logpb.Pos{})
+			if err := m.ReadAhead[len(m.ReadAhead)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -1289,8 +1289,8 @@ export type Unread = {
   /** Despite `more`, the counts are complete outside threads. */
   more_only_in_threads?: true;
   edited?: EditedMentions;
-  /** The mentions outside threads that are after `read`, but that their thread's mark covers. They count in `messages`, but not as mentions. */
-  read_mentions?: Array<string>;
+  /** The mentions (including `@active`) and direct messages that are after `read`, but that their thread's mark covers. They don't count as mentions. In a direct conversation, they don't count in `messages` either. */
+  read_ahead?: Array<string>;
 };
 
 export type EditedMentions = {

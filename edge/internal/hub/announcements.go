@@ -121,7 +121,7 @@ func Describe(views []*state.View) []*wire.Conversation {
 			out[i].Unread.MentionsInThreads = v.Unread.MentionsInThreads
 			out[i].Unread.MoreOnlyInThreads = v.Unread.MoreOnlyInThreads
 			out[i].Unread.Edited = (*wire.EditedMentions)(v.Unread.Edited)
-			out[i].Unread.ReadMentions = v.Unread.ReadMentions
+			out[i].Unread.ReadAhead = v.Unread.ReadAhead
 		}
 	}
 	return out

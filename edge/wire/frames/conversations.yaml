@@ -208,14 +208,14 @@ objects:
         type: boolean
         description: Despite `more`, the counts are complete outside threads.
       - { name: edited, number: 1703, type: editedMentions }
-      - name: read_mentions
+      - name: read_ahead
         number: 1704
         type: array
         items: eventId
         read: r.eventIDs($name)
         description: >-
-          The mentions outside threads that are after `read`, but that their thread's mark covers. They count in
-          `messages`, but not as mentions.
+          The mentions (including `@active`) and direct messages that are after `read`, but that their thread's mark
+          covers. They don't count as mentions. In a direct conversation, they don't count in `messages` either.
 
   - name: editedMentions
     description: The mention counts by each message's latest edit. Omitted if edits make no difference.

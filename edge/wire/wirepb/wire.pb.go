@@ -9034,9 +9034,9 @@ type Unread struct {
 	// Despite `more`, the counts are complete outside threads.
 	MoreOnlyInThreads *bool           `protobuf:"varint,1702,opt,name=more_only_in_threads,json=moreOnlyInThreads,proto3,oneof" json:"more_only_in_threads,omitempty"`
 	Edited            *EditedMentions `protobuf:"bytes,1703,opt,name=edited,proto3,oneof" json:"edited,omitempty"`
-	// The mentions outside threads that are after `read`, but that their thread's mark covers. They count in
-	// `messages`, but not as mentions.
-	ReadMentions  []string `protobuf:"bytes,1704,rep,name=read_mentions,json=readMentions,proto3" json:"read_mentions,omitempty"`
+	// The mentions (including `@active`) and direct messages that are after `read`, but that their thread's mark
+	// covers. They don't count as mentions. In a direct conversation, they don't count in `messages` either.
+	ReadAhead     []string `protobuf:"bytes,1704,rep,name=read_ahead,json=readAhead,proto3" json:"read_ahead,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -9127,9 +9127,9 @@ func (x *Unread) GetEdited() *EditedMentions {
 	return nil
 }
 
-func (x *Unread) GetReadMentions() []string {
+func (x *Unread) GetReadAhead() []string {
 	if x != nil {
-		return x.ReadMentions
+		return x.ReadAhead
 	}
 	return nil
 }
@@ -11923,7 +11923,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\n" +
 	"credential\x18\x02 \x01(\tR\n" +
 	"credential\x12\x12\n" +
-	"\x04urls\x18\x03 \x03(\tR\x04urls\"\xd9\x03\n" +
+	"\x04urls\x18\x03 \x03(\tR\x04urls\"\xd3\x03\n" +
 	"\x06Unread\x12\x1a\n" +
 	"\bmessages\x18\x01 \x01(\x04R\bmessages\x12\x1f\n" +
 	"\bmentions\x18\x02 \x01(\x04H\x00R\bmentions\x88\x01\x01\x12\x17\n" +
@@ -11933,8 +11933,9 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"in_threads\x18\xa4\r \x01(\x04H\x03R\tinThreads\x88\x01\x01\x124\n" +
 	"\x13mentions_in_threads\x18\xa5\r \x01(\x04H\x04R\x11mentionsInThreads\x88\x01\x01\x125\n" +
 	"\x14more_only_in_threads\x18\xa6\r \x01(\bH\x05R\x11moreOnlyInThreads\x88\x01\x01\x12>\n" +
-	"\x06edited\x18\xa7\r \x01(\v2 .parley.client.v1.EditedMentionsH\x06R\x06edited\x88\x01\x01\x12$\n" +
-	"\rread_mentions\x18\xa8\r \x03(\tR\freadMentionsB\v\n" +
+	"\x06edited\x18\xa7\r \x01(\v2 .parley.client.v1.EditedMentionsH\x06R\x06edited\x88\x01\x01\x12\x1e\n" +
+	"\n" +
+	"read_ahead\x18\xa8\r \x03(\tR\treadAheadB\v\n" +
 	"\t_mentionsB\a\n" +
 	"\x05_moreB\a\n" +
 	"\x05_uptoB\r\n" +

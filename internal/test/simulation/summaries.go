@@ -48,13 +48,20 @@ func (u reader) observeUnread(c summarized) {
 			hasJoined = true
 			hasReadJoin = hasReadJoin || c.Read.Get(e.Origin) >= e.Seq
 		}
-		if isUnread(e, u.Name, c.Read) {
-			want.Messages++
-			if slices.Contains(e.Mentions, u.Name) {
-				want.Mentions++
-				if slices.Contains(have.ReadMentions, e.ID()) {
-					have.Mentions++ // so that the fact doesn't depend on thread marks
-				}
+		if !isUnread(e, u.Name, c.Read) {
+			continue
+		}
+
+		// What is read ahead is counted on both sides, so that the fact doesn't depend on thread marks.
+		isReadAhead := slices.Contains(have.ReadAhead, e.ID())
+		want.Messages++
+		if isReadAhead && (c.Kind == event.ConvDM || c.ID.IsGroup()) {
+			have.Messages++
+		}
+		if slices.Contains(e.Mentions, u.Name) {
+			want.Mentions++
+			if isReadAhead {
+				have.Mentions++
 			}
 		}
 	}

@@ -2,7 +2,6 @@ package state
 
 import (
 	"bytes"
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -40,8 +39,9 @@ type Unread struct {
 	MoreOnlyInThreads bool            // despite More, the counts are complete outside threads
 	Edited            *EditedMentions // nil unless edits make a difference
 
-	// ReadMentions are the mentions outside threads that a thread mark covers. They count only as Messages.
-	ReadMentions []event.ID
+	// ReadAhead are the mentions and direct messages outside threads that a thread mark covers. In a room they count
+	// only as Messages, and in a direct conversation not at all.
+	ReadAhead []event.ID
 }
 
 // unreadCounter counts a user's unread messages in one conversation.
@@ -210,27 +210,67 @@ func (u *unreadCounter) countEvents(ids []event.ID) error {
 			continue
 		}
 
-		before := u.unread
 		value, err := it.ValueAndErr()
-		if err = cmp.Or(err, u.unread.add(value, u.user)); err != nil {
+		if err != nil {
 			return err
 		}
 		u.limit.charge(len(value))
 
-		if u.unread.Mentions > before.Mentions {
-			if err := u.noteMention(id, u.unread.InThreads > before.InThreads); err != nil {
-				return err
-			}
+		if err := u.add(id, value); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// add counts an encoded event if it is an unread message. Decoding the whole event would take most of the time of a
-// sign-in.
-func (u *Unread) add(encoded []byte, user string) error {
-	var isMessage, isOwn, isMention, isEmptied, isStored, isInThread, isImported bool
-	err := eachField(encoded, func(field protowire.Number, value []byte) {
+// add counts an encoded event if it is an unread message.
+func (u *unreadCounter) add(id event.ID, encoded []byte) error {
+	m, err := decodeUnread(encoded, u.user)
+	if err != nil {
+		return err
+	}
+	if !m.isCounted {
+		return nil
+	}
+
+	isReadAhead := false
+	if u.mayBeReadAhead(m) {
+		if isReadAhead, err = u.noteIfReadAhead(id); err != nil {
+			return err
+		}
+	}
+	if isReadAhead && u.c.kind == event.ConvDM {
+		return nil
+	}
+
+	u.unread.Messages++
+	if m.isInThread {
+		u.unread.InThreads++
+	}
+	if !m.isMention || isReadAhead {
+		return nil
+	}
+
+	u.mentions = append(u.mentions, id)
+	u.unread.Mentions++
+	if m.isInThread {
+		u.unread.MentionsInThreads++
+	}
+	return nil
+}
+
+// unreadMessage is what a count needs to know about an event.
+type unreadMessage struct {
+	isCounted   bool // it is another user's message or missed call, and is neither deleted nor imported
+	isMention   bool // of the user or the room
+	isForActive bool // it mentions event.MentionActive
+	isInThread  bool
+}
+
+// decodeUnread reads a few fields of an event. Decoding the whole event would take most of the time of a sign-in.
+func decodeUnread(encoded []byte, user string) (m unreadMessage, err error) {
+	var isMessage, isOwn, isEmptied, isStored, isImported bool
+	err = eachField(encoded, func(field protowire.Number, value []byte) {
 		switch field {
 		case fieldFrom:
 			isOwn = string(value) == user
@@ -243,26 +283,13 @@ func (u *Unread) add(encoded []byte, user string) error {
 		case fieldImported:
 			isImported = true
 		case fieldInThread:
-			isInThread = true
+			m.isInThread = true
 		case fieldMentions:
-			isMention = isMention || string(value) == user || string(value) == event.MentionRoom
+			m.isMention = m.isMention || string(value) == user || string(value) == event.MentionRoom
+			m.isForActive = m.isForActive || string(value) == event.MentionActive
 		}
 	})
-	if err != nil || isImported {
-		return err
-	}
 
-	if isMessage && !isOwn && (!isEmptied || isStored) {
-		u.Messages++
-		if isMention {
-			u.Mentions++
-		}
-		if isInThread {
-			u.InThreads++
-		}
-		if isInThread && isMention {
-			u.MentionsInThreads++
-		}
-	}
-	return nil
+	m.isCounted = isMessage && !isOwn && !isImported && (!isEmptied || isStored)
+	return m, err
 }

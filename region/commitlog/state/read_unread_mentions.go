@@ -5,62 +5,14 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // A badge counts the unread messages whose latest text mentions the user, as their activity does. An edit never makes
-// a message unread again. A mention in the room is also read once its thread's mark covers it, so that a user can read
-// it ahead of the messages before it.
+// a message unread again.
 
 // EditedMentions has the mention counts of an Unread, by each message's latest edit.
 type EditedMentions struct{ Mentions, MentionsInThreads int }
-
-// noteMention records a mention that was just counted, or takes it out of the count if it is read.
-func (u *unreadCounter) noteMention(id event.ID, isInThread bool) error {
-	if !isInThread {
-		isRead, err := u.noteIfReadAhead(id)
-		if err != nil {
-			return err
-		}
-		if isRead {
-			u.unread.Mentions--
-			return nil
-		}
-	}
-
-	u.mentions = append(u.mentions, id)
-	return nil
-}
-
-// noteIfReadAhead reports whether its thread's mark covers a mention in the room, and then adds it to ReadMentions.
-func (u *unreadCounter) noteIfReadAhead(id event.ID) (bool, error) {
-	if !u.hasThreadMarks {
-		return false, nil
-	}
-	if slices.Contains(u.unread.ReadMentions, id) {
-		return true, nil
-	}
-
-	th, err := u.findThread(u.c.id, id)
-	if err != nil {
-		return false, err
-	}
-	if th.root != nil {
-		u.limit.bytes -= len(th.root.Text) + len(th.root.Data)
-	}
-
-	m, err := u.threadMark(u.c.id, u.user, th)
-	if err != nil {
-		return false, err
-	}
-	if logpb.ToCursor(m.GetUpto()).Get(id.Origin) < id.Seq {
-		return false, nil
-	}
-
-	u.unread.ReadMentions = append(u.unread.ReadMentions, id)
-	return true, nil
-}
 
 // applyEdits sets u.unread.Edited, once the messages are counted as they were sent.
 func (u *unreadCounter) applyEdits() error {

@@ -16,7 +16,7 @@ func (r *agedRoom) unread(limit *countLimit) *Unread {
 	return v.Unread
 }
 
-func TestUnreadMentionsFollowTheLatestEditAsActivityDoes(t *testing.T) {
+func TestUnreadAheadFollowTheLatestEditAsActivityDoes(t *testing.T) {
 	for name, x := range map[string]struct {
 		isInThread bool
 		later      int
@@ -139,8 +139,31 @@ func TestMentionThatIsReadInActivityLeavesTheBadge(t *testing.T) {
 			unread := r.unread(newCountLimit())
 			require.Equal(t, 1, unread.Mentions, "the room's first mention stays unread")
 			require.Nil(t, unread.Edited)
-			require.Equal(t, []event.ID{id}, unread.ReadMentions)
+			require.Equal(t, []event.ID{id}, unread.ReadAhead)
 			require.Equal(t, before.Messages, unread.Messages)
 		})
 	}
+}
+
+func TestMentionOfActiveMembersIsListedOnceItIsReadAhead(t *testing.T) {
+	r := newAgedRoom(t, Version)
+	defer r.w.close()
+
+	ids := r.write(2, event.Event{Kind: event.KindMessage, Text: "@here", Mentions: []string{event.MentionActive}})
+	r.append(markThread(r.conv, "a1", ids[1], nil, ids[1]))
+	require.Equal(t, &Unread{Messages: 3, Mentions: 1, ReadAhead: ids[1:]}, r.unread(newCountLimit()))
+}
+
+func TestDirectMessageThatIsReadAheadLeavesTheCount(t *testing.T) {
+	r := newAgedRoom(t, Version)
+	defer r.w.close()
+
+	r.conv = event.Direct("a0", "a1")
+	create := membership(r.conv, "a0", "a0", "a1")
+	create.Kind = event.ConvDM
+	r.do(&logpb.Command{CreateConversation: create})
+
+	ids := r.write(3, event.Event{Kind: event.KindMessage, Text: "text", Mentions: []string{"a1"}})
+	r.append(markThread(r.conv, "a1", ids[1], nil, ids[1]))
+	require.Equal(t, &Unread{Messages: 2, Mentions: 2, ReadAhead: ids[1:2]}, r.unread(newCountLimit()))
 }
