@@ -205,10 +205,73 @@ test('a mention that another device has read ahead leaves the count, also when t
   const about = { kind: 'room', read: `${US}:2`, unread: { messages: 7, mentions: 1 }, head: `${US}:9` };
   const t = await Tab.start({ conversations: [conversation(about)] });
   await t.socket.frame({ t: 'thread_mark', conv: CONV, root: `${US}/9`, read: `${US}:9` });
-  about.unread = { messages: 7, read_mentions: [`${US}/9`] };
+  about.unread = { messages: 7, read_ahead: [`${US}/9`] };
   await t.socket.answer('info', conversation(about));
   assert.equal(mentions(t), 0);
 
   const fresh = await open([...locals(1, 8), naming(9)], about);
   assert.deepEqual([mentions(fresh), unread(fresh)], [0, 7]);
+});
+
+/** Returns the thread marks that the client sends. */
+async function threadMarks(t) {
+  await t.time.pass(1000);
+  return t.socket.take('thread').filter(({ upto }) => upto).map(({ root, upto }) => [root, upto]);
+}
+
+test('an @here that is seen behind unread messages is read by the mark of its thread', async () => {
+  const { t, marks } = await seeMention(local(10, { text: '@here', mentions: ['@active'] }));
+  assert.deepEqual([marks, mentions(t)], [[[`${US}/10`, `${US}:10`]], 0]);
+});
+
+test('an @here that another device has read ahead leaves the count', async () => {
+  const t = await Tab.start({ conversations: [conversation({ kind: 'room' })] });
+  t.conv.countUnread(local(10, { text: '@here', mentions: ['@active'], isHailed: true }), 'alice');
+  assert.equal(mentions(t), 1);
+  await t.socket.frame({ t: 'thread_mark', conv: CONV, root: `${US}/10`, read: `${US}:10` });
+  assert.equal(mentions(t), 0);
+});
+
+test('a direct message that is seen behind unread ones is read by the mark of its thread', async () => {
+  const t = await open(locals(1, 9), { kind: 'dm', read: `${US}:2`, unread: { messages: 7 } });
+  await look(t, local(8), local(9));
+  assert.deepEqual(await threadMarks(t), [[`${US}/9`, `${US}:9`], [`${US}/8`, `${US}:8`]]);
+  assert.equal(unread(t), 5);
+});
+
+test('a direct message that another device has read ahead leaves the count', async () => {
+  const about = { kind: 'dm', read: `${US}:2`, unread: { messages: 7 }, head: `${US}:9` };
+  const t = await Tab.start({ conversations: [conversation(about)] });
+  await t.socket.frame(local(10));
+  for (const seq of [10, 9]) {
+    await t.socket.frame({ t: 'thread_mark', conv: CONV, root: `${US}/${seq}`, read: `${US}:${seq}` });
+  }
+  assert.equal(unread(t), 7);
+
+  await t.socket.answer('info', conversation({ ...about, unread: { messages: 6, read_ahead: [`${US}/9`] } }));
+  assert.equal(unread(t), 6);
+});
+
+test('beyond 100 messages that are read ahead, seen ones stay unread as on other devices', async () => {
+  const about = { kind: 'dm', head: `${US}:130`, read: `${US}:2`, unread: { messages: 128 } };
+  const t = await open(locals(1, 130), about, { isLinked: true });
+  await look(t, local(11), local(130));
+  assert.deepEqual([(await threadMarks(t)).length, unread(t)], [100, 28]);
+});
+
+test('a reaction behind unread messages is read once its message is on screen', async () => {
+  const own = local(9, { from: 'alice' });
+  const reaction = local(10, { kind: 'reaction', text: '👍', ref: `${US}/9` });
+  const t = await open([...locals(1, 8), own], { kind: 'room', read: `${US}:2`, unread: { messages: 6 } });
+  await t.socket.frame(reaction);
+  await t.time.pass(500);
+  const items = [{ kind: 'reaction', ts: reaction.ts, event: reaction, parent: own, unread: 1 }];
+  await t.socket.answer('activity', { t: 'activity', items });
+
+  await look(t, local(5), local(8));
+  assert.deepEqual([await threadMarks(t), t.client.activity.unread.count], [[], 1]);
+
+  await look(t, local(6), own);
+  await t.socket.answer('thread', { t: 'thread', conv: CONV, root: `${US}/9` });
+  assert.deepEqual([await threadMarks(t), t.client.activity.unread.count], [[[`${US}/9`, `${US}:10`]], 0]);
 });

@@ -85,10 +85,9 @@ function rowsFor(client, items) {
     const row = rows.get(key) ?? { key, texts: [event.text, parent?.text], least: 0, most: 0 };
     rows.set(key, row);
 
-    // What was seen behind a mark that is held back may count or not. The sidebar's check has the counts of threads.
+    // The sidebar's check has the counts of threads.
     const c = client.get(event.conv);
-    if (kind === 'reply') row.least += Math.min(unread, client.threads.unreadOf(c, about));
-    else if (event.in_thread || !c.reading.has(event)) row.least += unread;
+    row.least += kind === 'reply' ? Math.min(unread, client.threads.unreadOf(c, about)) : unread;
     row.most += unread >= COUNTED ? Infinity : unread;
   }
   return [...rows.values()];

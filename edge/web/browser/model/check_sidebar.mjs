@@ -15,7 +15,8 @@ const COUNTED = 99; // unread messages below which no count is a minimum
 /** Checks the unread counts of a conversation and its threads, and returns the unread messages. */
 function* checkCounts(c, room, hasSeen) {
   const { messages, more } = c.counter.total;
-  yield* counts('unread', { number: messages, isMinimum: more }, room.unread, hasSeen);
+  yield* counts('unread', { number: messages, isMinimum: more }, room.counted, hasSeen);
+  if (room.isDirect && !more) yield* equal('direct messages, as on other devices', messages, room.counted.length);
   if (more && !room.info.unread?.more) yield* between('behind a minimum', room.unread.length, COUNTED, Infinity);
 
   const inThreads = [];
@@ -27,7 +28,7 @@ function* checkCounts(c, room, hasSeen) {
     inThreads.push(...unread);
     isMinimum ||= hasMore;
   }
-  return { inRoom: room.unread, inThreads, isMinimum };
+  return { inRoom: room.counted, inThreads, isMinimum };
 }
 
 /**
@@ -49,8 +50,9 @@ export function* checkEntry(s, tab, room) {
   const unread = [...new Set([...inRoom, ...inThreads])];
   const isNamed = (message) => message.mentions.includes(me)
     || (inRoom.includes(message) && message.mentions.includes('@room'));
-  const named = unread.filter((message) => isNamed(message) && !info.unread?.read_mentions?.includes(message.id));
-  const hailed = inRoom.filter((message) => !isNamed(message) && s.isHailed(c.id, message));
+  const named = unread.filter((message) => isNamed(message) && !room.isReadAhead(message));
+  const hailed = inRoom.filter((message) => !isNamed(message) && s.isHailed(c.id, message))
+    .filter((message) => !room.isReadAhead(message));
   const calling = [...named, ...hailed];
 
   yield* counts('all unread', { number: client.countsOf(c).messages, isMinimum }, unread, hasSeen);

@@ -101,7 +101,17 @@ export class Room {
     return [...users].map(([text, all]) => `${text} ${all.size}${all.has(this.me) ? '*' : ''}`).sort();
   }
 
-  /** The unread messages and missed calls of the room itself. */
+  /** Reports whether the server lists a message as read by the mark of its thread. */
+  isReadAhead({ id }) {
+    return Boolean(this.info.unread?.read_ahead?.includes(id));
+  }
+
+  /** The unread messages that the room's count includes. */
+  get counted() {
+    return this.unread.filter((message) => !this.isDirect || !this.isReadAhead(message));
+  }
+
+  /** The messages and missed calls of the room itself that its mark doesn't cover. */
   get unread() {
     return [...this.standing, ...this.notices.filter(({ event }) => event.kind === 'call_missed')]
       .filter(({ event }) => event.from !== this.me && !event.in_thread && !Cursor.has(this.read, event))

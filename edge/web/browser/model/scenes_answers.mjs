@@ -118,6 +118,54 @@ async function seeMentions(s) {
 }
 
 /**
+ * Answers among unread messages, and then sees an `@here`, a reply and a reaction. They must be read everywhere.
+ * @param {Scenario} s
+ */
+async function seeResponses(s) {
+  const conv = await openBacklog(s, 40);
+  if (!conv) return;
+  answer(s);
+  await s.check();
+
+  const { unread } = s.account.rooms.get(conv);
+  const ref = s.tab.onScreen.at(-1)?.id;
+  const sender = anyoneElse(s, conv);
+  const hail = await s.world.until(s.send(sender, conv, { text: s.newWord(), mentions: ['@active'] }));
+  if (hail && !s.account.blocked.includes(sender.user)) s.hails.add(`${conv} ${hail}`);
+  const reply = await s.world.until(s.send(sender, conv, { text: s.newWord(), ref }));
+  const reaction = await s.world.until(s.send(sender, conv, { kind: 'reaction', text: '👍', ref }));
+  await s.check();
+
+  const room = s.account.rooms.get(conv);
+  const listed = s.account.unreadActivity.filter((/** @type {any} */ { event }) =>
+    event.conv === conv && [reply, reaction].includes(idOf(event)));
+  s.expect('activity on other devices', listed.map(({ kind }) => kind), []);
+  s.expect('@here on other devices', !hail || room.isReadAhead({ id: hail }), true);
+  s.expect('first unread message', room.unread[0].id, unread[0].id);
+}
+
+/**
+ * Follows a link to the last of many unread direct messages. Those on screen must leave the count everywhere.
+ * @param {Scenario} s
+ */
+async function seeDirectMessages(s) {
+  await enterRoom(s);
+  const direct = s.pick([...s.account.rooms.values()].filter((room) => room?.isDirect));
+  if (!direct) return;
+
+  const conv = direct.info.id;
+  const before = s.sent.get(conv).length;
+  await burst(s, conv, 40, () => ({ text: s.newWord() }));
+  await s.check();
+  if (s.sent.get(conv).length < before + 40) return; // its sender is blocked or has gone
+
+  const { id } = s.account.rooms.get(conv).unread.at(-1);
+  s.tab.open(conv, id);
+  await s.check();
+  s.expect('direct message on other devices', s.account.rooms.get(conv).counted.some((m) => m.id === id), false);
+}
+
+/**
  * Adds a reaction and takes it back, either offline or while it is on its way.
  * @param {Scenario} s
  */
@@ -147,6 +195,8 @@ async function takeReactionBack(s) {
 export const ANSWERS = {
   answerOffline: [0.34, answerOffline],
   replyOffline: [0.34, replyOffline],
+  seeDirectMessages: [0.34, seeDirectMessages],
   seeMentions: [0.34, seeMentions],
+  seeResponses: [0.34, seeResponses],
   takeReactionBack: [0.34, takeReactionBack],
 };

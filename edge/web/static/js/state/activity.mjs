@@ -89,6 +89,15 @@ export class Activity {
   }
 
   /**
+   * Returns the unread reactions to the user's messages in a conversation.
+   * @param {Conversation} c
+   */
+  unreadReactionsIn(c) {
+    return this.#unread.items
+      .filter((item) => item.kind === 'reaction' && item.event.conv === c.id && this.#unreadOf(c, item) > 0);
+  }
+
+  /**
    * Starts to load and update a list, in place of the previous one.
    * @param {Filter | null} filter null for none
    */

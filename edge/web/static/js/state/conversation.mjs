@@ -2,12 +2,13 @@
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { t } from '../shared/i18n.mjs';
+import { ACTIVE } from '../shared/mentions.mjs';
 import { describeCall, endsAnswered, isCall } from './calls.mjs';
 import { asReceived, isEncrypted, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { compare, idOf, Log } from './log.mjs';
 import { Reading } from './reading.mjs';
 import { Retry } from './retries.mjs';
-import { countReply, repliesTo } from './summaries.mjs';
+import { countReply, repliesTo, rootOf } from './summaries.mjs';
 import { ThreadMark } from './thread_mark.mjs';
 import { isMessage, Unread } from './unread.mjs';
 
@@ -91,15 +92,15 @@ export class Conversation {
       .map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
-    unread.mentions -= this.counter.hails.size; // Hails keeps those
-    if (this.counter.readMentions.size > 0) unread.read_mentions = [...this.counter.readMentions];
+    unread.mentions -= this.counter.unreadHails; // Hails keeps those
+    if (this.counter.readAhead.size > 0) unread.read_ahead = [...this.counter.readAhead];
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, threads, group: this.isGroup, ...settings,
       loaded: loaded && !log.isSparse, sparse: loaded && log.isSparse, // earlier versions must not take a sparse log
       retention_days: this.retentionDays, expired_before: this.expiredBefore, format: FORMAT,
       mark: [FORMAT, read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
-        .concat(events.filter((event) => event.isInDoubt).length, unread.mentions)
+        .concat(events.filter((event) => event.isInDoubt).length, unread.messages, unread.mentions)
         .concat(events.flatMap((event) => event.moreReactions?.totals?.upto ?? []))
         .concat(Object.values(settings), this.retentionDays, this.expiredBefore, JSON.stringify(threads)).join(' '),
     };
@@ -325,24 +326,32 @@ export class Conversation {
   recount(me) {
     const { log } = this;
     if (!log.loaded || log.ahead || !Cursor.covers(this.read, log.start)) return;
-    const mentions = new Set(this.seenMentions(me));
-    this.countFrom(log.events.filter((event) => !this.reading.has(event) || mentions.has(event)), me);
+    const unmarked = new Set(this.seenUnmarked(me));
+    this.countFrom(log.events.filter((event) => !this.reading.has(event) || unmarked.has(event)), me);
   }
 
-  /** Reports whether an event is a mention in the room that no mark covers. Seeing it isn't enough to clear it. */
-  isUnreadMention(event, me) {
-    return !Cursor.has(this.read, event) && isMessage(event, me) && this.counter.calls(event, me);
+  /**
+   * Reports whether no mark covers a message in the room to which all of the user's devices draw attention. Seeing it
+   * here isn't enough to clear it.
+   */
+  needsMark(event, me) {
+    const { counter } = this;
+    if (Cursor.has(this.read, event) || !isMessage(event, me) || counter.isReadAhead(event)) return false;
+
+    const isFollowed = Boolean(this.threads.get(rootOf(event))?.following);
+    return counter.isDirect || isFollowed || counter.calls(event, me) || Boolean(event.mentions?.includes(ACTIVE));
   }
 
-  /** Returns the held mentions that the user has seen, but that other devices still show as unread. */
-  seenMentions(me) {
+  /** Returns the held messages that the user has seen, but that need a mark. */
+  seenUnmarked(me) {
     const { log, reading } = this;
-    const seen = log.events.filter((event) => this.isUnreadMention(event, me) && reading.has(event));
+    const seen = log.events.filter((event) => this.needsMark(event, me) && reading.has(event));
     if (seen.length === 0) return seen;
 
     const deleted = new Set(log.all.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
-    const firstCopy = ({ from, key }) => log.events.find((other) => other.from === from && other.key === key);
-    return seen.filter((event) => !deleted.has(idOf(event)) && firstCopy(event) === event);
+    const keyOf = ({ from, key }) => `${from} ${key}`;
+    const firstCopies = new Map([...log.events].reverse().map((event) => [keyOf(event), event]));
+    return seen.filter((event) => !deleted.has(idOf(event)) && firstCopies.get(keyOf(event)) === event);
   }
 
   /** Counts again, from all unread events. Only the server has counted the replies that a sparse log lacks. */

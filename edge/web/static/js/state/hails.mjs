@@ -3,6 +3,7 @@
 
 import { ACTIVE } from '../shared/mentions.mjs';
 import { idOf } from './log.mjs';
+import { rootOf } from './summaries.mjs';
 import { isByHereAlone } from './unread_edits.mjs';
 
 /** @import { ActivityItem, Event } from '../../../../client/js/index.d.ts' */
@@ -10,7 +11,7 @@ import { isByHereAlone } from './unread_edits.mjs';
 /** @import { Client } from './client.mjs' */
 /** @import { Conversation } from './conversation.mjs' */
 
-/** @typedef {Pick<Event, 'conv' | 'origin' | 'seq' | 'ts' | 'in_thread'>} Hail */
+/** @typedef {Pick<Event, 'conv' | 'origin' | 'seq' | 'ts' | 'thread' | 'in_thread'>} Hail */
 
 const MOST = 50; // messages that are kept
 
@@ -45,8 +46,9 @@ export class Hails {
   /** @param {Event} event */
   #add(event) {
     const { conv, origin, seq, ts, in_thread } = event;
-    const others = this.#all.filter((hail) => keyOf(hail) !== keyOf(event));
-    this.#client.store.set(this.#name, [...others, { conv, origin, seq, ts, in_thread }].slice(-MOST));
+    const others = this.#all.filter((other) => keyOf(other) !== keyOf(event));
+    const hail = { conv, origin, seq, ts, thread: rootOf(event), in_thread };
+    this.#client.store.set(this.#name, [...others, hail].slice(-MOST));
     this.#received.set(keyOf(event), event);
     const [oldest] = this.#received.keys();
     if (this.#received.size > MOST) this.#received.delete(oldest);

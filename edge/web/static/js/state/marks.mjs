@@ -1,9 +1,9 @@
 // Marks moves the read marks over what the user has seen, and tells the server.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
-import { compare, entriesOf, idOf } from './log.mjs';
+import { compare, entriesOf } from './log.mjs';
 import { CURRENT } from './pages.mjs';
-import { rootOf } from './summaries.mjs';
+import { ReadAhead } from './read_ahead.mjs';
 
 /** @import { Conversation } from './conversation.mjs' */
 /** @import { ChatEvent } from './reading.mjs' */
@@ -17,7 +17,7 @@ export class Marks {
     this.waiting = new Set(); // conversations whose read mark is to be sent
     this.lookingUp = new Set(); // conversations whose unread events above the loaded ones are being fetched
     this.stored = new WeakMap(); // conversation -> what the store has of the events seen beyond its mark, as text
-    this.checked = new WeakSet(); // seen replies whose threads were asked about
+    this.ahead = new ReadAhead(client);
   }
 
   /**
@@ -35,6 +35,7 @@ export class Marks {
     }
     const labels = c.reading.labeled;
     this.#move(c, c.reading.look(first, last, me));
+    if (first && last) this.ahead.readReactions(c, first, last);
     if (c.reading.labeled > labels) this.client.on.changed();
     this.#lookUp(c);
   }
@@ -57,51 +58,13 @@ export class Marks {
       on.changed();
     }
     this.#store(c);
-    for (const mention of c.seenMentions(me)) this.#readAhead(c, mention);
+    this.ahead.readMessages(c);
 
-    const unread = c.reading.unseen.concat(c.seenMentions(me));
+    const unread = c.reading.unseen.concat(c.seenUnmarked(me));
     const { messages, more } = c.counter.total;
     if (c.reading.hasUnknown || c.log.ahead || (messages === unread.length && !more)) return;
     c.countFrom(unread.sort(compare), me);
     if (c.counter.total.more !== more || c.counter.total.messages !== messages) on.changed();
-  }
-
-  /**
-   * Clears a mention on all devices while the room's mark is held back, by moving the mark of its thread. If that would
-   * pass something unread, the mention stays, here too.
-   * @param {Conversation} c
-   * @param {ChatEvent} mention
-   */
-  async #readAhead(c, mention) {
-    const root = rootOf(mention);
-    if (root && !await this.#isThreadRead(c, root, mention)) return;
-    this.client.threads.readTo(c, root ?? idOf(mention), new Map([[mention.origin, mention.seq]]));
-  }
-
-  /**
-   * Reports whether the user has seen all that matters in the thread of a reply. It asks the server once per reply.
-   * @param {Conversation} c
-   * @param {string} root
-   * @param {ChatEvent} reply
-   */
-  async #isThreadRead(c, root, reply) {
-    const { client, checked } = this;
-    const { connection, threads, me } = client;
-    if (checked.has(reply) || !threads.isSupported || connection.state !== 'online') return false;
-
-    const isRoot = (event) => idOf(event) === root;
-    const isPassed = (event) => compare(event, reply) < 0
-      && (rootOf(event) === root || (isRoot(event) && c.isUnreadMention(event, me)));
-    if (c.reading.unseen.some(isPassed) || (c.reading.hasUnknown && !c.log.events.some(isRoot))) return false;
-
-    checked.add(reply);
-    try {
-      const thread = await client.request({ t: 'thread', conv: c.id, root: threads.nameOf(c, root) });
-      return !thread.more && !thread.incomplete && (thread.unread ?? 0) === (thread.unread_in_room ?? 0);
-    } catch (error) {
-      if (error.code === 'lost') checked.delete(reply);
-      return false;
-    }
   }
 
   /** Keeps what was seen beyond the mark of c, so that it isn't new again after a reload. */

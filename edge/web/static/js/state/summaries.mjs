@@ -39,6 +39,7 @@ import { idOf } from './log.mjs';
  * @property {string} [ref]
  * @property {string} [thread]
  * @property {boolean} [in_thread]
+ * @property {boolean} [imported]
  * @property {{state: string}} [unsent] its item in the outbox
  * @property {number} [replies] as its page said
  * @property {Set<string>} [came] the replies since then

@@ -101,14 +101,18 @@ export class Threads {
   }
 
   /**
-   * Reports whether a message of another user is unread, by the marks of its thread and of its conversation.
+   * Reports whether a message or a reaction of another user is unread, by the marks of its thread and of its
+   * conversation.
    * @param {Conversation} c
    * @param {ChatEvent} event
    */
   isUnread(c, event) {
     const mark = c.threads.get(rootOf(event) ?? idOf(event)) ?? new ThreadMark(c);
     const { me } = this.#client;
-    return event.from !== me && (!mark.has(event) || c.isUnreadMention(event, me));
+    if (event.from === me || c.counter.isReadAhead(event)) return false;
+
+    const isUnmarkedReaction = event.kind === 'reaction' && !event.imported && !Cursor.has(c.read, event);
+    return !mark.has(event) || isUnmarkedReaction || c.needsMark(event, me);
   }
 
   /**
@@ -515,8 +519,9 @@ export class Threads {
     Object.assign(mark, { following, isCurrent: true, stored, read: Cursor.max(mark.read, stored) });
     this.#refresh(c, root);
 
-    // The server's count, or one that is on its way, doesn't say which messages its mentions are.
-    const mayBeCounted = c.counter.mentions > 0 || (c.asking && c.isUnread);
+    // The server's count, or one that is on its way, doesn't say which messages it includes.
+    const { isDirect, messages, mentions } = c.counter;
+    const mayBeCounted = (isDirect ? messages : mentions) > 0 || (c.asking && c.isUnread);
     if (!mayBeCounted || Cursor.covers(c.read, stored)) return;
     c.counter.isExact = false;
     this.#client.directory.onMark(c);

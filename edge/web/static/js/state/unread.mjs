@@ -18,7 +18,8 @@ export class Unread {
   /** @param {Map<string, {read: Map<string, number>}>} threads the user's marks, by first message */
   constructor(threads = new Map()) {
     this.#threads = threads;
-    this.readMentions = new Set(); // IDs of the mentions that the server has left out: see isReadAhead
+    this.readAhead = new Set(); // IDs of the messages that the server has left out: see isReadAhead
+    this.isDirect = false; // what is read ahead leaves `messages` too
     this.upto = new Map(); // cursor of what the numbers cover
     this.counted = new Map(); // the read mark from which they start
     this.messages = 0;
@@ -29,24 +30,25 @@ export class Unread {
     this.followed = new Map(); // cursor up to which no event has been missed since the server's count
     this.hidden = { replies: 0, mentions: 0 }; // unread by the room's mark, but in threads
     this.news = new Map(); // id -> {origin, seq, thread, isCall}: messages that the numbers do not cover
-    this.hails = new Map(); // id -> {origin, seq}: messages whose @here reached the user, which the server doesn't know
+    this.hails = new Map(); // id -> {origin, seq, thread}: messages whose @here reached the user, unknown to the server
     this.edits = new UnreadEdits();
     this.missesEdit = false; // an edit may have changed the numbers, so the server must count again
   }
 
   // count sets the numbers from a frame of the server. A server of an earlier version does not send them. Then it is only known
   // whether there are unread messages.
-  count({ head, read, unread }) {
+  count({ kind, group, head, read, unread }) {
+    this.isDirect = kind === 'dm' || Boolean(group);
     const [all, seen] = [Cursor.parse(head), Cursor.parse(read)];
     const { messages, more: isMinimum = false, upto } = unread ?? { messages: 0, more: !Cursor.covers(seen, all) };
     const { mentions = 0, mentions_in_threads: mentionsInThreads = 0 } = unread?.edited ?? unread ?? {};
     const more = isMinimum && !unread?.more_only_in_threads;
     if (!Cursor.covers(this.followed, all)) for (const edit of this.edits.latest.values()) edit.isCounted = false;
     const isCurrent = this.isExact && !this.isCut && Cursor.covers(this.followed, all);
-    const hasReadMore = unread?.read_mentions?.some((id) => !this.readMentions.has(id));
+    const hasReadMore = unread?.read_ahead?.some((id) => !this.readAhead.has(id));
     const isSame = !this.missesEdit && !hasReadMore && isCurrent && Cursor.covers(this.counted, seen);
     if (unread && more && isSame) return; // a minimum adds nothing
-    this.readMentions = new Set(unread?.read_mentions);
+    this.readAhead = new Set(unread?.read_ahead);
     Object.assign(this, { messages, mentions, more, upto: upto === undefined ? all : Cursor.parse(upto), isExact: true });
     this.isCut = Boolean(unread) && more;
     this.followed = new Map(this.upto);
@@ -91,12 +93,12 @@ export class Unread {
   }
 
   /**
-   * Reports whether its thread's mark covers a message in the room. It is then no unread mention on any device.
+   * Reports whether its thread's mark covers a message in the room. No device's badge then counts it.
    * @param {{origin: string, seq: number, ref?: string, thread?: string}} event
    */
   isReadAhead(event) {
     const mark = this.#threads.get(rootOf(event) ?? idOf(event));
-    return this.readMentions.has(idOf(event)) || (mark !== undefined && Cursor.has(mark.read, event));
+    return this.readAhead.has(idOf(event)) || (mark !== undefined && Cursor.has(mark.read, event));
   }
 
   /** Reports whether a message that is beyond the room's mark counts as a mention. */
@@ -128,7 +130,8 @@ export class Unread {
   hail(event, read) {
     const { origin, seq, isHailed, in_thread: isInThread } = event;
     if (!isHailed || isInThread || Cursor.has(read, event) || this.edits.latest.get(idOf(event))?.endsHail) return;
-    if (this.hails.size < MOST) this.hails.set(idOf(event), { origin, seq }); // a badge shows fewer
+    const thread = rootOf(event);
+    if (this.hails.size < MOST) this.hails.set(idOf(event), { origin, seq, thread }); // a badge shows fewer
   }
 
   /** Subtracts the messages that were read since the count. events include all of them. */
@@ -139,7 +142,7 @@ export class Unread {
     const deleted = new Set(events.filter(({ kind }) => kind === 'delete').map(({ ref }) => ref));
     const isCounted = (e) => Cursor.has(this.upto, e) && !Cursor.has(this.counted, e) && !deleted.has(idOf(e));
     const passed = events.filter((event) => isMessage(event, me) && Cursor.has(read, event) && isCounted(event));
-    this.messages = Math.max(0, this.messages - passed.length);
+    this.messages = Math.max(0, this.messages - this.#unread(passed).length);
     this.mentions = Math.max(0, this.mentions - passed.filter((event) => this.calls(event, me)).length);
     this.counted = read;
   }
@@ -156,10 +159,20 @@ export class Unread {
   }
 
   get total() {
-    const news = [...this.news.values()];
+    const news = this.#unread([...this.news.values()]);
     const calling = news.filter((message) => message.isCall && !this.isReadAhead(message));
-    const mentions = this.mentions + calling.length + this.hails.size;
+    const mentions = this.mentions + calling.length + this.unreadHails;
     return { messages: this.messages + news.length, mentions, more: this.more };
+  }
+
+  /** How many of the mentions in `total` are by `@here`. */
+  get unreadHails() {
+    return [...this.hails.values()].filter((hail) => !this.isReadAhead(hail)).length;
+  }
+
+  /** Returns those of some messages beyond the room's mark that count as unread. */
+  #unread(messages) {
+    return this.isDirect ? messages.filter((message) => !this.isReadAhead(message)) : messages;
   }
 
   #forget(cursor, known = this.news) {
@@ -169,7 +182,7 @@ export class Unread {
   // fold adds the messages with known IDs to the numbers.
   #fold(read) {
     const { messages } = this.total;
-    const mentions = this.total.mentions - this.hails.size;
+    const mentions = this.total.mentions - this.unreadHails;
     for (const { origin, seq } of this.news.values()) this.upto = Cursor.max(this.upto, new Map([[origin, seq]]));
     Object.assign(this, { messages, mentions, counted: read });
     this.news.clear();
