@@ -272,7 +272,17 @@ func (s *Session) checkActive(ctx context.Context, members []event.Member) error
 }
 
 // escaped returns a name for a sentence that has it in quotes, with escapes for quotes and invisible characters.
+// It keeps the full-width space of Japanese names, and the joiners with which Persian and other scripts are spelled.
 func escaped(name string) string {
-	quoted := strconv.Quote(name)
-	return quoted[1 : len(quoted)-1]
+	var out strings.Builder
+	for _, r := range name {
+		if r == '\u200c' || r == '\u200d' {
+			out.WriteRune(r)
+			continue
+		}
+
+		quoted := strconv.QuoteToGraphic(string(r))
+		out.WriteString(quoted[1 : len(quoted)-1])
+	}
+	return out.String()
 }
