@@ -19,3 +19,10 @@ test('a message in one line has the direction of its sentence, and its names kee
   assert.equal(line('@ahmed 5 is OK?', 'ahmed'), '\u200e\u2068@أحمد\u2069 5 is OK?');
   assert.equal(line('@bob نعم', 'bob'), '\u200f\u2068@Bob\u2069 نعم');
 });
+
+test('a URL or code keeps its own direction in a right-to-left line', () => {
+  const line = (text) => inOneLine({ text }, 'ann', String);
+  assert.equal(line('هنا https://example.org/ أو `f()`'), 'هنا \u2068https://example.org/\u2069 أو \u2068f()\u2069');
+  assert.equal(line('https://example.org/ هنا'), '\u200f\u2068https://example.org/\u2069 هنا');
+  assert.equal(line('see https://example.org/ or `f()`'), 'see https://example.org/ or f()');
+});

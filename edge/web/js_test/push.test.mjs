@@ -297,4 +297,5 @@ test('notifications are in the language of the stored catalog, and a name doesn�
   assert.equal(await bodyOf({ call: 'missed' }), 'Missed call');
   assert.equal(await bodyOf({ text: 'Deleted', text_id: 'push_message_deleted' }), 'Gelöscht');
   assert.equal(await bodyOf({ title: 'Tea', from: 'أحمد', text: 'OK?' }), '\u2068أحمد\u2069: OK?');
+  assert.equal(await bodyOf({ text: 'هنا https://example.org/.' }), 'هنا \u2068https://example.org/\u2069.');
 });

@@ -287,7 +287,7 @@ function bodyOf({ title, from, text, thread, count, call }) {
   if (!text && count > 1) return plural(count, '{count} new message', '{count} new messages');
   if (!text) return call ? t('Missed call') : t('New message');
 
-  let message = text;
+  let message = text.replace(/\b(?:https?:\/\/|www\.)[!-~]*[\w/=]/gi, (url) => isolate(url, text));
   if (thread) message = t('{name} replied in a thread: {message}', { name: from, message });
   else if (from !== title) message = t('{name}: {message}', { name: from, message });
   if (!(count > 1)) return message;

@@ -24,12 +24,13 @@ async function open(options, texts = {}) {
   const world = new Scripted({ alice: 'us-east', ahmed: 'us-east' });
   world.setProfile('ahmed', { name: PERSON });
   const create = (name) => world.create('alice', { kind: 'room', name, members: ['ahmed'], public: true });
-  const [room, long, launchRoom] = [ROOM, LONG, 'Launch'].map(create);
+  const [room, long, launchRoom, links] = [ROOM, LONG, 'Launch', 'Links'].map(create);
   long.topic = LONG.repeat(3);
   world.create('alice', { kind: 'dm', members: ['ahmed'] });
   world.send('ahmed', room.id, { text: '- أولا\n- ثانيا ثم ثالثا\n\n> اقتباس' });
   world.send('ahmed', launchRoom.id, { text: 'See https://example.com/docs/\n```\nreload();\n```' });
-  for (const { id } of [room, long, launchRoom]) world.read('alice', id);
+  world.send('ahmed', links.id, { text: 'هنا https://a.org/page/' });
+  for (const { id } of [room, long, launchRoom, links]) world.read('alice', id);
 
   const routes = (page) => page.route('**/locales/*.json', (route) => route.fulfill({ json: texts }));
   const signIn = (page) => page.getByRole('button', { name: 'alice' }).click(); // Arabic isolates the name
@@ -82,6 +83,24 @@ test('in English, an Arabic name sits at the left of the sidebar, the header and
   await sitsAt(page.locator('.result .conv-title', { hasText: PERSON }), 'left');
   await page.getByRole('button', { name: 'Browse rooms' }).first().click();
   await sitsAt(page.locator('.rooms strong', { hasText: ROOM }), 'left');
+  await alice.leave();
+});
+
+test('a URL in a line of Arabic ends in its slash, also in a preview', async () => {
+  const alice = await open(PHONE);
+  const preview = alice.conv('Links').locator('.conv-line');
+  await preview.filter({ hasText: 'page/' }).waitFor();
+  const [letter, slash] = await preview.evaluate((el) => {
+    const walker = document.createTreeWalker(el, NodeFilter.SHOW_TEXT);
+    const node = walker.nextNode();
+    return [3, 4].map((offset) => {
+      const range = new Range();
+      range.setStart(node, node.data.indexOf('page/') + offset);
+      range.setEnd(node, range.startOffset + 1);
+      return range.getBoundingClientRect().left;
+    });
+  });
+  assert.ok(letter < slash, `the slash at ${slash} follows the letter at ${letter}`);
   await alice.leave();
 });
 

@@ -1,25 +1,19 @@
 // The direction of what users write. As with dir="auto", the first letter decides, but not that of a mention, a room's
 // name, a URL or code: those are in their own script, whatever the language of the sentence is.
 
-import { parse } from './markdown.mjs';
+import { hasRightToLeft } from './i18n.mjs';
+import { hasOwnDirection, parse } from './markdown.mjs';
 import { lengthsIn } from './names.mjs';
 
 /** @import { Node } from './markdown_inline.mjs' */
 
 /** @typedef {'ltr' | 'rtl' | 'auto'} Direction a value of the dir attribute; "auto" if no letter decides */
 
-const RIGHT_TO_LEFT = /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 const STRONG = /[\p{L}\u200e\u200f]/u;
 const ISOLATED = /[\u2066-\u2068][^\u2066-\u2069]*\u2069/g;
 const SIGN = /(?<![A-Za-z0-9])[@＠#＃]/;
 const WORD = /^(?:[\w.:@-]+|[\p{L}\p{M}\p{N}_-]*)/u;
 const MARKS = { ltr: '\u200e', rtl: '\u200f', auto: '' };
-
-/**
- * Reports whether a text has characters that run from right to left.
- * @param {string} text
- */
-export const hasRightToLeft = (text) => RIGHT_TO_LEFT.test(text);
 
 /**
  * Returns the direction that dir="auto" gives a text.
@@ -53,10 +47,10 @@ function directionOfProse(text, names) {
  * @returns {Direction}
  */
 export function directionOfNodes(nodes, names) {
-  for (const { tag, text, nodes: inside = [] } of nodes) {
-    const isAddress = tag === 'a' && /^(?:#|https?:|www\.)/i.test(inside[0]?.text ?? '');
-    if (isAddress || tag === 'code' || tag === 'pre') continue;
+  for (const node of nodes) {
+    if (hasOwnDirection(node)) continue;
 
+    const { text, nodes: inside = [] } = node;
     const direction = text === undefined ? directionOfNodes(inside, names) : directionOfProse(text, names);
     if (direction !== 'auto') return direction;
   }

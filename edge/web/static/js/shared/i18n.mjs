@@ -5,7 +5,8 @@
 /** @typedef {Record<string, string | number>} Values of placeholders */
 
 const PLACEHOLDER = /\{(\w+)\}/g;
-const RIGHT_TO_LEFT = /[\u0590-\u08ff\ufb1d-\ufdff\ufe70-\ufefc\u202b\u202e\u2067\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
+const RIGHT_TO_LEFT =
+  /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u202b\u202e\u2067\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
 /** The language of the interface. */
 export let language = 'en';
@@ -112,11 +113,17 @@ export const shortList = (items) => items.map(isolate).join(comma);
 export const number = (n) => numbers.format(n);
 
 /**
+ * Reports whether a text has characters that run from right to left.
+ * @param {string} text
+ */
+export const hasRightToLeft = (text) => RIGHT_TO_LEFT.test(text);
+
+/**
  * Keeps a name or other user text from reordering the sentence around it, as a bdi element does.
  * @param {string} text
  */
 export function isolate(text) {
-  const mayReorder = direction === 'rtl' || RIGHT_TO_LEFT.test(text);
+  const mayReorder = direction === 'rtl' || hasRightToLeft(text);
   return mayReorder && text ? `\u2068${text}\u2069` : text;
 }
 

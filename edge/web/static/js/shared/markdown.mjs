@@ -3,6 +3,7 @@
 //
 // docs/reference/formatting.md has the rules. internal/text/markdown is the same parser in Go, and its testdata tests both.
 
+import { hasRightToLeft } from './i18n.mjs';
 import { inline } from './markdown_inline.mjs';
 
 /** @import { Node } from './markdown_inline.mjs' */
@@ -131,14 +132,26 @@ export function parse(text, author = '') {
 }
 
 /**
+ * Reports whether a node is a URL, a room's name or code, which run in their own direction in any sentence.
+ * @param {Node} node
+ */
+export function hasOwnDirection({ tag, nodes = [] }) {
+  const isAddress = tag === 'a' && /^(?:#|https?:|www\.)/i.test(nodes[0]?.text ?? '');
+  return isAddress || tag === 'code' || tag === 'pre';
+}
+
+/**
  * Returns a text without its marks, in one line. It keeps the numbers of a list, and the tildes of struck text,
- * without which it could mean the opposite.
+ * without which it could mean the opposite. Beside right-to-left text, it isolates what has its own direction.
  * @param {string} text
  * @param {string} [author] as for `parse`
  */
 export function plain(text, author) {
-  const line = ({ tag, text: words, nodes, marker = '', language = '' }) => {
-    const inside = words ?? nodes.map(line).join('');
+  const mayReorder = hasRightToLeft(text);
+  const line = (node) => {
+    const { tag, text: words, nodes, marker = '', language = '' } = node;
+    const content = words ?? nodes.map(line).join('');
+    const inside = mayReorder && hasOwnDirection(node) ? `\u2068${content}\u2069` : content;
     if (tag === 's') return `~${inside}~`;
     return BLOCKS.has(tag) ? `${marker.length > 1 ? marker : language} ${inside} ` : inside;
   };

@@ -1,6 +1,7 @@
 // Mentions: @ and a name, as text of a message, and in its field `mentions`.
 
-import { directed, directionOf, hasRightToLeft } from './direction.mjs';
+import { directed, directionOf } from './direction.mjs';
+import { hasRightToLeft } from './i18n.mjs';
 import { parse, plain } from './markdown.mjs';
 import { JOINED, keyOf, lengthsIn } from './names.mjs';
 

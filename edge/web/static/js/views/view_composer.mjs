@@ -1,11 +1,11 @@
 // The composer: a message, a reply or an edit, and a draft of each conversation, which
 // outlives a reload. So does an edit, during which the draft waits.
 
-import { directionOf, firstDirection, hasRightToLeft } from '../shared/direction.mjs';
+import { directionOf, firstDirection } from '../shared/direction.mjs';
 import { h, iconButton, setText } from '../shared/dom.mjs';
 import { hasCodes, load, withEmoji } from '../shared/emoji.mjs';
 import { clip } from '../shared/format.mjs';
-import { plural, rich, t } from '../shared/i18n.mjs';
+import { hasRightToLeft, plural, rich, t } from '../shared/i18n.mjs';
 import { endsInCode, plain } from '../shared/markdown.mjs';
 import { AT, ROOM } from '../shared/mentions.mjs';
 import { hasWord, keyOf } from '../shared/names.mjs';
