@@ -387,7 +387,11 @@ export class Threads {
   }
 
   #clearUnlisted() {
-    for (const [, , mark] of this.#all()) if (!mark.isCurrent) mark.count(NOTHING, new Map());
+    for (const [, , mark] of this.#all()) {
+      if (mark.isCurrent) continue;
+      mark.count(NOTHING, new Map());
+      mark.awaitsRoom = false;
+    }
   }
 
   /** @returns {Generator<[Conversation, string, ThreadMark]>} */
