@@ -29,6 +29,12 @@ test('a text that can’t be extracted or filled in is reported', () => {
   ]);
 });
 
+test('a translated text in a class name is reported', () => {
+  assert.deepEqual(extract("h('p', { class: t('or'), title: t('or') })").problems, [
+    'a.mjs:1: class takes no translated text',
+  ]);
+});
+
 test('a translation keeps its placeholders, and has all of its language’s plural forms', () => {
   const files = (/** @type {Record<string, string>} */ forms) => (
     Object.fromEntries(Object.entries(forms).map(([form, text]) => [`{count} files_${form}`, text])));

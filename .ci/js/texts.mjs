@@ -15,6 +15,9 @@ const FUNCTIONS = new Map([
   ['plural', { first: 1, literals: 2, entries: ([one, other]) => ({ [`${other}_one`]: one, [`${other}_other`]: other }) }],
 ]);
 
+/** The attributes whose values are for style sheets, scripts and browsers, and mustn't be translated. */
+const DATA_ATTRIBUTES = new Set(['class', 'id', 'for', 'role', 'type']);
+
 /**
  * Returns the text of a string literal, or of several that are joined with +.
  * @param {ts.Node | undefined} node
@@ -48,6 +51,9 @@ function readCall(call) {
   const name = call.expression.getText();
   const shape = FUNCTIONS.get(name);
   if (!shape) return {};
+
+  const property = ts.isPropertyAssignment(call.parent) ? call.parent.name.getText() : '';
+  if (DATA_ATTRIBUTES.has(property)) return { problem: `${property} takes no translated text` };
 
   const end = shape.first + shape.literals;
   const texts = call.arguments.slice(shape.first, end).map(literalOf).filter((text) => text !== undefined);

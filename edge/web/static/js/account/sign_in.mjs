@@ -50,7 +50,7 @@ export function signIn(screens, { problem = '', intro = '', user = '' } = {}) {
   const page = pageLink(app.tab,
     single ? t('Sign in with single sign-on') : t('Sign in with another account'), 'secondary');
   const signal = screens.show(t('Sign in'), Boolean(intro) && h('p', { role: 'status' }, intro), form,
-    (hasPasskeys || Boolean(page)) && h('p', { class: t('or') }, t('or')),
+    (hasPasskeys || Boolean(page)) && h('p', { class: 'or' }, t('or')),
     hasPasskeys && button(t('Sign in with a passkey'), askForPasskey, 'secondary'),
     page,
     h('p', { class: 'footer' },
