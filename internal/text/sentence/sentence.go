@@ -21,6 +21,9 @@ type template struct {
 // templates has all declarations. It doesn't change after the package is initialized.
 var templates []template
 
+// searchField precedes the sentences about a search in an error's message. It isn't part of them.
+const searchField = "query: "
+
 var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
 // declare declares a sentence without placeholders, and returns its English.
@@ -77,6 +80,8 @@ func valuesOf(placeholder string) string {
 // Identify returns the text ID and the arguments of a declared sentence, or "" for any other text. Don't call it with
 // what a user has written, which clients must not translate.
 func Identify(english string) (id string, args map[string]string) {
+	english = strings.TrimPrefix(english, searchField)
+
 	for _, t := range templates {
 		if t.pattern == nil && t.english == english {
 			return t.id, nil

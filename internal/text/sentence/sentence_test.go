@@ -49,6 +49,15 @@ func TestNameMayBeAnyText(t *testing.T) {
 	}
 }
 
+func TestSearchErrorIsIdentifiedBehindItsField(t *testing.T) {
+	id, args := Identify("query: " + SearchInvalidHas("has:x"))
+	assert.Equal(t, "search_invalid_has", id)
+	assert.Equal(t, map[string]string{"filter": "has:x"}, args)
+
+	id, _ = Identify("query: " + SearchTooBroad)
+	assert.Equal(t, "search_too_broad", id)
+}
+
 func TestOtherTextsHaveNoID(t *testing.T) {
 	for _, text := range []string{
 		"", "conv: want a UUID", "Your link is banned from this room.", "token: " + UserBanned("ann"),
