@@ -1,5 +1,7 @@
 // The console is in English and runs left to right in any language. These stand in for the shared parts that don't.
 
+import { download as sharedDownload } from '../settings/download.mjs';
+import { explainAdmin } from '../shared/errors.mjs';
 import { dayAt } from '../shared/format.mjs';
 import { hourCycle, language, locale } from '../shared/i18n.mjs';
 import * as shared from '../views/view_dialog.mjs';
@@ -26,6 +28,11 @@ export function menu(beside, content) {
   shared.menu(beside, content);
   Object.assign(/** @type {Element} */ (document.querySelector('.menu[open]')), ENGLISH);
 }
+
+/** @type {typeof sharedDownload} */
+export const download = (path, name, token) => sharedDownload(path, name, token).catch(({ cause }) => {
+  throw new Error(cause ? explainAdmin(cause) : 'The download was interrupted. Try again.');
+});
 
 /** @param {number} n */
 export const number = (n) => n.toLocaleString(LOCALE);

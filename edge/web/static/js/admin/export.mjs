@@ -2,7 +2,7 @@
 
 import { h } from '../shared/dom.mjs';
 import { confirm } from './confirm.mjs';
-import { download } from '../settings/download.mjs';
+import { download } from './english.mjs';
 import { counted, switcher } from './parts.mjs';
 import { roomChoice, userChoice } from './sources.mjs';
 

@@ -3,9 +3,8 @@
 import { h, Rows, setText } from '../shared/dom.mjs';
 import { regionClass } from '../shared/format.mjs';
 import { isCookie } from '../state/session.mjs';
-import { download } from '../settings/download.mjs';
 import { hasRegions } from '../state/settings.mjs';
-import { duration, exactTime, number } from './english.mjs';
+import { download, duration, exactTime, number } from './english.mjs';
 import { button, counted, facts, reporting, tag } from './parts.mjs';
 
 /** @import { Admin } from './api.mjs' */

@@ -118,8 +118,8 @@ function createResetLink(admin, user) {
       const hint = `It works once, until ${exactTime(Date.parse(expires))}. It won’t be shown again.`;
       const link = field('Reset link', hint, { value: url, readonly: true, onfocus: () => link.input.select() });
       const run = async () => {
-        const problem = await copy(url, '');
-        if (problem) throw new Error(problem);
+        const hasFailed = await copy(url, '') !== ''; // its own sentence is translated
+        if (hasFailed) throw new Error('Couldn’t copy. Allow clipboard access in your browser and try again.');
         return { message: 'Link copied.' };
       };
       return { next: { title: `Reset link for ${user}`, body: [link.el], label: 'Copy link', run } };

@@ -11,7 +11,7 @@ const PATIENCE = 300_000; // ms; an export pauses while the server gets a file f
 
 /**
  * With the session cookie, the browser streams the file to disk. A link can't carry a token, so then the page fetches
- * the file first, and throws an error for the user if that fails.
+ * the file first, and throws an error for the user if that fails. Its cause is the server's refusal, if any.
  * @param {string} path
  * @param {string} name of the file, unless a link gets one from the server
  * @param {string} token
@@ -38,5 +38,6 @@ async function fetchBlob(path, token) {
   } catch {
     throw new Error(t('The download was interrupted. Try again.'));
   }
-  throw new Error(explainAccount({ ...problem, message: problem.detail }));
+  const failure = { ...problem, message: problem.detail };
+  throw new Error(explainAccount(failure), { cause: failure });
 }

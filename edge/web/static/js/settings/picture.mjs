@@ -10,8 +10,16 @@ const MOST = 32_768; // bytes as a data URL
 
 /** Only the admin console has a logo field, and it isn't translated. */
 const LABELS = {
-  photo: { upload: t('Upload photo'), remove: t('Remove photo') },
-  logo: { upload: 'Upload logo', remove: 'Remove logo' },
+  photo: {
+    upload: t('Upload photo'),
+    remove: t('Remove photo'),
+    unreadable: t('Couldn’t read this image. Try a JPEG or PNG file.'),
+  },
+  logo: {
+    upload: 'Upload logo',
+    remove: 'Remove logo',
+    unreadable: 'Couldn’t read this image. Try a JPEG or PNG file.',
+  },
 };
 
 await loadStyles(new URL('settings.css', import.meta.url)).catch(() => {}); // better plain than never
@@ -22,7 +30,7 @@ await loadStyles(new URL('settings.css', import.meta.url)).catch(() => {}); // b
  * @param {{id: string, name: string, picture?: string}} current
  */
 export function pictureField(kind, { id, name, picture }) {
-  const { upload, remove } = LABELS[kind];
+  const { upload, remove, unreadable } = LABELS[kind];
   const face = h('span', {});
   const none = h('button', { class: 'link', type: 'button', onclick: () => show('') }, remove);
   const problem = h('p', { class: 'problem', role: 'alert' });
@@ -31,7 +39,7 @@ export function pictureField(kind, { id, name, picture }) {
     try {
       if (file.files[0]) show(await small(file.files[0], kind === 'logo'));
     } catch {
-      problem.textContent = t('Couldn’t read this image. Try a JPEG or PNG file.');
+      problem.textContent = unreadable;
     }
     file.value = '';
   };

@@ -64,6 +64,14 @@ const GENERAL = {
   unsupported: t('This feature isn’t available. Contact your administrator for help.'),
 };
 
+/** @type {Record<string, string>} by error code, for the admin console, which isn't translated */
+const FOR_ADMINS = {
+  lost: 'Can’t reach Parley. Check your connection and try again.',
+  unavailable: 'Parley is temporarily unavailable. Try again in a moment.',
+  rate_limited: 'You’re doing that too often. Wait a moment and try again.',
+  unauthenticated: 'Your session has expired. Reload the page and sign in again.',
+};
+
 /** @type {Record<string, string>} by the field that the server's message names */
 const INVALID_PROFILE = {
   status: t('Couldn’t save your status. Remove any special characters and try again.'),
@@ -235,8 +243,8 @@ export function explainAccount(failure) {
  */
 export function explainAdmin({ code = '', message = '' }) {
   if (isForUsers(message)) return message;
-  if (['lost', 'rate_limited', 'unauthenticated'].includes(code)) return GENERAL[code];
-  const sentence = code === 'unavailable' ? GENERAL.unavailable : 'That didn’t work.';
+  if (['lost', 'rate_limited', 'unauthenticated'].includes(code)) return FOR_ADMINS[code];
+  const sentence = code === 'unavailable' ? FOR_ADMINS.unavailable : 'That didn’t work.';
   return message ? `${sentence} (${message})` : sentence;
 }
 
