@@ -1,6 +1,7 @@
 // The names of devices, which the server and e2e/device_names.mjs store in English.
 
-import { t } from './i18n.mjs';
+import { directed } from './direction.mjs';
+import { direction, t } from './i18n.mjs';
 
 const BROWSERS = 'Browser|Chrome|Edge|Firefox|Opera|Safari|Samsung Internet';
 const SYSTEMS = 'Android|ChromeOS|iPad|iPhone|Linux|macOS|Windows';
@@ -16,5 +17,5 @@ export function deviceLabel(name) {
 
   const [, browser, system] = DEVICE_NAME.exec(name) ?? [];
   if (browser === 'Browser') return t('Browser on {system}', { system });
-  return browser ? t('{browser} on {system}', { browser, system }) : name;
+  return browser ? directed(t('{browser} on {system}', { browser, system }), direction) : name;
 }
