@@ -43,7 +43,7 @@ export class ActiveView {
   #status = h('span', {});
   #route = h('span', { class: 'net' });
   #muted = h('span', { class: 'call-note' }, callIcon('microphoneOff'), tAs('microphone', 'Muted'));
-  #sharing = h('span', { class: 'call-note' }, callIcon('screen'), t('You’re sharing your screen'));
+  #sharing = h('span', { class: 'call-note sharing' }, callIcon('screen'), t('You’re sharing your screen'));
   #announcement = h('p', { class: 'sr', role: 'status' });
   #mute = control(() => this.#call.mute(!this.#call.isMuted));
   #camera = control(() => this.#call.turn('camera', !this.#call.devices.isOn('camera')));
