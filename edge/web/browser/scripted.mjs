@@ -41,12 +41,12 @@ export class Scripted {
     };
   }
 
-  create(by, { kind, name = '', members = [], key = randomUUID(), zone, ...settings }) {
+  create(by, { kind, name = '', members = [], key = randomUUID(), zone, encryptedId, ...settings }) {
     const users = [...new Set([by, ...members])];
     const unknown = users.find((user) => !this.homes[user]);
     if (unknown) throw refusal('not_found', `user ${unknown} is not registered`);
     const pair = kind === 'dm' ? [by, members[0] ?? by].sort().join('\n') : `${by}\n\n${key}`;
-    const id = uuid5(pair);
+    const id = encryptedId ?? uuid5(pair);
     if (this.conversations.has(id)) return this.conversations.get(id);
     const conv = { id, kind, name, zone, owner: by, users: [], heads: new Map(), events: [], reads: new Map() };
     conv.settings = { public: settings.public, announcement: settings.announcement };
@@ -153,7 +153,7 @@ export class Scripted {
     const members = conv.kind === 'dm' ? { members: conv.users.map((u) => ({ user: u, home: this.homes[u] })) } : {};
     const read = conv.reads.get(user) ?? '';
     const news = conv.events.filter((e) => e.kind === 'message' && e.from !== user && e.seq > (parse(read).get(e.origin) ?? 0));
-    const unread = { messages: news.length, mentions: news.filter((e) => e.text.includes(`@${user}`)).length };
+    const unread = { messages: news.length, mentions: news.filter((e) => e.text?.includes(`@${user}`)).length };
     return { id: conv.id, kind: conv.kind, name: conv.name, topic: conv.topic, zone: conv.zone, role: conv.kind === 'dm' ? undefined : user === conv.owner ? 'owner' : 'member', member_count: conv.users.length, head, read, unread, last, ...members, ...conv.settings };
   }
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { eventually, launch, Person } from '../person.mjs';
 
-export const LINKS = JSON.parse(process.env.PARLEY_LINKS); // {name: url}
+export const LINKS = JSON.parse(process.env.PARLEY_LINKS ?? '{}'); // {name: url}; none with a scripted server
 
 /** Starts a browser with fake devices. Unless it allows them, it refuses permissions that a test hasn't granted. */
 export const launchForCalls = ({ allows = true, notifies = false, profile = '' } = {}) => launch({
@@ -18,7 +18,7 @@ export const launchForCalls = ({ allows = true, notifies = false, profile = '' }
 });
 
 /** Runs in the page. It records connections, sockets, tracks and signals, and keeps all traffic on loopback. */
-function observe() {
+export function observe() {
   const seen = { connections: [], sockets: [], tracks: [], signals: [], tones: 0 };
   window.seen = seen;
   window.RTCPeerConnection = class extends RTCPeerConnection {

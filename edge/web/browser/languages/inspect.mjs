@@ -7,7 +7,7 @@
 export function findEnglish(allowed) {
   const texts = [document.title];
   for (const el of document.querySelectorAll('body *:not(noscript, code, code *, kbd)')) {
-    if (el.closest('.avatar, [lang=en], option[lang]')) continue; // initials, and text that declares its language
+    if (el.closest('.avatar, [lang=en], option[lang], [translate=no]')) continue; // initials, codes, and declared languages
     texts.push(...[...el.childNodes].filter((node) => node instanceof Text).map(({ data }) => data));
     texts.push(...['aria-label', 'title', 'placeholder', 'alt'].map((name) => el.getAttribute(name) ?? ''));
     for (const part of ['::before', '::after']) texts.push(...getComputedStyle(el, part).content.match(/".*"/) ?? []);
@@ -47,8 +47,64 @@ export function findCutOff(shortened) {
   while (walker.nextNode()) {
     const text = walker.currentNode;
     if (!/\p{L}/u.test(text.data) || !text.parentElement.checkVisibility({ visibilityProperty: true })) continue;
+    if (text.parentElement.matches(shortened)) continue;
     const cutter = cutterOf(text);
     if (cutter && !cutter.matches(shortened)) found.push(`${text.data} (by ${cutter.localName}.${cutter.className})`);
+  }
+  return found;
+}
+
+/**
+ * Returns the texts whose characters don't follow each other from left to right, line by line. Each comes with the
+ * order in which it appears.
+ * @param {string} selector for elements that must read the same in every language
+ */
+export function findReordered(selector) {
+  const charactersOf = (el) => {
+    const characters = [];
+    const walker = document.createTreeWalker(el, NodeFilter.SHOW_TEXT);
+    while (walker.nextNode()) {
+      for (const { 0: character, index } of walker.currentNode.data.matchAll(/\S/gu)) {
+        const range = new Range();
+        range.setStart(walker.currentNode, index);
+        range.setEnd(walker.currentNode, index + character.length);
+        characters.push({ character, box: range.getBoundingClientRect() });
+      }
+    }
+    return characters;
+  };
+  const byPosition = ({ box: a }, { box: b }) => (Math.abs(a.top - b.top) > a.height / 2 ? a.top - b.top : a.left - b.left);
+  const join = (characters) => characters.map(({ character }) => character).join('');
+
+  return [...document.querySelectorAll(selector)].filter((el) => el.checkVisibility()).flatMap((el) => {
+    const written = charactersOf(el);
+    const shown = join(written.toSorted(byPosition));
+    return shown === join(written) ? [] : [`${join(written)} (as ${shown})`];
+  });
+}
+
+/** Returns the right-to-left phrases that run left to right, because a `bdi` went by the name that begins them. */
+export function findMisdirected() {
+  const isRightToLeft = (text) => /^\P{L}*\p{Script=Arabic}/u.test(text.replace(/\u2068[^\u2069]*\u2069/g, ''));
+  return [...document.querySelectorAll('bdi:dir(ltr):not([dir])')].map((el) => el.textContent).filter(isRightToLeft);
+}
+
+/**
+ * Returns the words that are broken across lines.
+ * @param {string} words a pattern for words that are short enough for any line
+ */
+export function findBroken(words) {
+  const found = [];
+  const walker = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT);
+  while (walker.nextNode()) {
+    const text = walker.currentNode;
+    if (text.parentElement.closest('.sr')) continue;
+    for (const { 0: word, index } of text.data.matchAll(new RegExp(words, 'g'))) {
+      const range = new Range();
+      range.setStart(text, index);
+      range.setEnd(text, index + word.length);
+      if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) found.push(word);
+    }
   }
   return found;
 }

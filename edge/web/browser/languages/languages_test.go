@@ -19,6 +19,11 @@ func TestAllTextIsTranslatableAndHasRoom(t *testing.T) {
 	browser.RunWithPage(t, "pseudo.test.mjs", "PARLEY_PICTURES="+*pictures)
 }
 
+func TestTextOfCallsAndEncryptionIsTranslatableAndHasRoom(t *testing.T) {
+	slowtest.Mark(t, "check-web")
+	browser.RunWithPage(t, "pseudo_peers.test.mjs", "PARLEY_PICTURES="+*pictures)
+}
+
 func TestTranslationsFitTheScreens(t *testing.T) {
 	slowtest.Mark(t, "check-web")
 	browser.RunWithPage(t, "translations.test.mjs", "PARLEY_PICTURES="+*pictures)

@@ -1,16 +1,12 @@
-// A tour of the screens that members see, in any language. People write Greek, so that English stands out.
+// A tour of the main screens, in any language. People write Greek, so that English stands out.
 
-import assert from 'node:assert/strict';
-import path from 'node:path';
 import { PAGE, RESPONSES, routeAccounts } from '../accounts/responses.mjs';
 import { command } from '../person.mjs';
 import { tokenOf } from '../scripted.mjs';
 import { Threaded } from '../threads/threaded.mjs';
 import { enter } from '../world.mjs';
-import { findCutOff, finishAnimations } from './inspect.mjs';
-
-/** Previews and names that have one line, and end in an ellipsis if they need more. */
-const SHORTENED = '.conv-line, .last-reply, .topic';
+import { Review } from './review.mjs';
+import { Visitor } from './visitor.mjs';
 
 const idOf = ({ origin, seq }) => `${origin}/${seq}`;
 
@@ -40,39 +36,8 @@ function populate() {
   return world;
 }
 
-/** One user's way through the screens. It finds elements by their translated labels. */
-class Tour {
-  /**
-   * @param {import('../person.mjs').Person} alice
-   * @param {Record<string, string>} catalog
-   * @param {(screen: string) => Promise<void>} review
-   */
-  constructor(alice, catalog, review) {
-    Object.assign(this, { alice, page: alice.page, review });
-    this.say = (english) => catalog[english] ?? assert.fail(`the catalog lacks "${english}"`);
-  }
-
-  find(role, english) {
-    return this.page.getByRole(role, { name: this.say(english), exact: true }).last();
-  }
-
-  /** Presses a button or a menu item, and reviews the dialog that it opens. */
-  async dialog(english, role = 'button') {
-    const below = await this.page.locator('.dialog, .picker').count();
-    await this.find(role, english).click();
-    await this.page.locator('.dialog, .picker').nth(below).waitFor();
-    await this.page.locator('dialog.menu:not(.picker)').waitFor({ state: 'detached' });
-    await this.review(english);
-  }
-
-  async closeDialogs() {
-    const dialogs = this.page.locator('dialog');
-    for (let last = await dialogs.count() - 1; last >= 0; last--) {
-      await this.page.keyboard.press('Escape');
-      await dialogs.nth(last).waitFor({ state: 'detached' });
-    }
-  }
-
+/** One user's way through the main screens. */
+class Tour extends Visitor {
   /** Selects each tab of a list in turn. */
   async tabs(list, name) {
     await list.getByRole('tab').first().waitFor();
@@ -98,12 +63,12 @@ class Tour {
     await screen('Recover your account');
     await page.goto(`${PAGE}/#token=${tokenOf('alice')}`);
     await page.getByRole('button', { name: 'alice' }).click();
-    await this.alice.online();
+    await this.person.online();
   }
 
   async sidebar() {
     const { page } = this;
-    await this.alice.conv('Έναρξη').waitFor();
+    await this.person.conv('Έναρξη').waitFor();
     await this.review('sidebar');
     await page.getByRole('searchbox').fill('δύο');
     await page.locator('.result').waitFor();
@@ -125,7 +90,7 @@ class Tour {
   }
 
   async conversation() {
-    const { alice, page } = this;
+    const { person: alice, page } = this;
     await alice.choose('Έναρξη');
     await alice.receives('Απάντηση');
     await this.review('conversation');
@@ -148,7 +113,7 @@ class Tour {
   }
 
   async offline() {
-    this.alice.cut();
+    this.person.cut();
     await this.page.locator('.composer textarea').first().fill('Από το τούνελ');
     await this.find('button', 'Send').click();
     await this.page.getByText(this.say('Waiting for connection…')).waitFor();
@@ -181,20 +146,11 @@ export async function takeTour(browser, { name, device, catalog, inspect }) {
   };
   const options = { ...device, timezoneId: 'UTC', url: `${PAGE}/`, routes, enter: () => {}, offline: true };
   const alice = await enter(browser, populate(), 'alice', options);
-  const { page } = alice;
 
-  const problems = new Map(); // -> the first screen that has it
-  const tour = new Tour(alice, catalog, async (screen) => {
-    await page.evaluate(finishAnimations);
-    const cutOff = (await page.evaluate(findCutOff, SHORTENED)).map((text) => `cut off: ${text}`);
-    for (const problem of [...cutOff, ...await inspect?.(page) ?? []]) problems.set(problem, problems.get(problem) ?? screen);
-
-    const { PARLEY_PICTURES: folder } = process.env;
-    const file = `${name} ${screen}`.toLowerCase().match(/\w+/g).join('-');
-    if (folder) await page.screenshot({ path: path.join(folder, `language-${file}.png`), caret: 'hide' });
-  });
+  const review = new Review(inspect);
+  const tour = new Tour(alice, catalog, (screen) => review.check(alice.page, name, screen));
   for (const step of ['signIn', 'sidebar', 'settings', 'activity', 'conversation', 'offline']) await tour[step]();
 
   await alice.leave();
-  return [...problems].map(([problem, screen]) => `${screen}: ${problem}`);
+  return review.problems;
 }
