@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { directionOf } from '../static/js/shared/direction.mjs';
+import { directionOf, firstDirection } from '../static/js/shared/direction.mjs';
 import { inOneLine } from '../static/js/shared/mentions.mjs';
+import { lastWords } from '../static/js/state/items.mjs';
 
 test('a mention, a room, a URL or code doesn’t decide the direction of a sentence', () => {
   for (const [text, want] of [
@@ -25,4 +26,11 @@ test('a URL or code keeps its own direction in a right-to-left line', () => {
   assert.equal(line('هنا https://example.org/ أو `f()`'), 'هنا \u2068https://example.org/\u2069 أو \u2068f()\u2069');
   assert.equal(line('https://example.org/ هنا'), '\u200f\u2068https://example.org/\u2069 هنا');
   assert.equal(line('see https://example.org/ or `f()`'), 'see https://example.org/ or f()');
+});
+
+test('the name at the start of a preview doesn’t decide its direction', () => {
+  const directionFor = (name, event) => firstDirection(lastWords({ from: 'ann', ...event }, 'me', false, () => name));
+  assert.equal(directionFor('أحمد', { kind: 'message', text: 'is that OK?' }), 'ltr');
+  assert.equal(directionFor('Bob', { kind: 'message', text: 'نعم' }), 'rtl');
+  assert.equal(directionFor('أحمد', { kind: 'rename', text: 'Launch' }), 'ltr');
 });
