@@ -41,6 +41,17 @@ test('a value is never read as a placeholder, and can’t reorder its sentence',
   assert.deepEqual(rich('See {link}, {name}', { link, name: 'Bob' }), ['', isolated('Bob'), ': ', link, '']);
 });
 
+test('a name at the start of a sentence doesn’t decide its direction', () => {
+  useLanguage({ language: 'en' });
+  assert.equal(t('{name} left.', { name: 'أحمد' }), `\u200e${isolated('أحمد')} left.`);
+  assert.deepEqual(rich('{name} left.', { name: 'أحمد' }), ['\u200e', isolated('أحمد'), ' left.']);
+  assert.equal(t('{name} left.', { name: 'Bob' }), 'Bob left.');
+
+  useLanguage({ language: 'ar', direction: 'rtl', texts: { '{name} left.': '{name} غادر.' } });
+  assert.equal(t('{name} left.', { name: 'Bob' }), `\u200f${isolated('Bob')} غادر.`);
+  assert.equal(t('{name} left.', { name: 'أحمد' }), `${isolated('أحمد')} غادر.`);
+});
+
 test('the server’s sentence is translated by its ID, and stays English without a known one', () => {
   const texts = { zoned: 'Nur in {zone}.', pins_one: 'Nur eine.', pins_other: 'Nur {count}.' };
   useLanguage({ language: 'de', locale: 'de', texts });

@@ -1,7 +1,6 @@
 // The names of devices, which the server and e2e/device_names.mjs store in English.
 
-import { directed } from './direction.mjs';
-import { direction, t } from './i18n.mjs';
+import { t } from './i18n.mjs';
 
 const BROWSERS = 'Browser|Chrome|Edge|Firefox|Opera|Safari|Samsung Internet';
 const SYSTEMS = 'Android|ChromeOS|iPad|iPhone|Linux|macOS|Windows';
@@ -17,5 +16,5 @@ export function deviceLabel(name) {
 
   const [, browser, system] = DEVICE_NAME.exec(name) ?? [];
   if (browser === 'Browser') return t('Browser on {system}', { system });
-  return browser ? directed(t('{browser} on {system}', { browser, system }), direction) : name;
+  return browser ? t('{browser} on {system}', { browser, system }) : name;
 }

@@ -1,7 +1,7 @@
 // The direction of what users write. As with dir="auto", the first letter decides, but not that of a mention, a room's
 // name, a URL or code: those are in their own script, whatever the language of the sentence is.
 
-import { hasRightToLeft } from './i18n.mjs';
+import { hasRightToLeft, STRONG } from './i18n.mjs';
 import { hasOwnDirection, parse } from './markdown.mjs';
 import { lengthsIn } from './names.mjs';
 
@@ -9,7 +9,6 @@ import { lengthsIn } from './names.mjs';
 
 /** @typedef {'ltr' | 'rtl' | 'auto'} Direction a value of the dir attribute; "auto" if no letter decides */
 
-const STRONG = /[\p{L}\u200e\u200f]/u;
 const ISOLATED = /[\u2066-\u2068][^\u2066-\u2069]*\u2069/g;
 const SIGN = /(?<![A-Za-z0-9])[@＠#＃]/;
 const WORD = /^(?:[\w.:@-]+|[\p{L}\p{M}\p{N}_-]*)/u;

@@ -5,6 +5,9 @@
 /** @typedef {Record<string, string | number>} Values of placeholders */
 
 const PLACEHOLDER = /\{(\w+)\}/g;
+
+/** Matches a character that has a direction. */
+export const STRONG = /[\p{L}\u200e\u200f]/u;
 const RIGHT_TO_LEFT =
   /[\u0590-\u08ff\u200f\ufb1d-\ufdff\ufe70-\ufefc\u202b\u202e\u2067\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u;
 
@@ -76,12 +79,15 @@ export function plural(count, one, other, values) {
  * @returns {(string | Node)[]}
  */
 export function rich(english, values) {
-  const parts = (catalog.get(english) || english).split(PLACEHOLDER); // every second one is a placeholder's name
-  return parts.map((part, i) => {
+  const text = catalog.get(english) || english;
+  const parts = text.split(PLACEHOLDER).map((part, i) => { // every second one is a placeholder's name
     if (i % 2 === 0) return part;
     const value = values[part] ?? '';
     return typeof value === 'object' ? value : show(value);
   });
+
+  const [start, ...rest] = parts;
+  return [markFor(text, parts.filter((part) => typeof part === 'string').join('')) + start, ...rest];
 }
 
 /**
@@ -140,4 +146,23 @@ const show = (value) => (typeof value === 'number' ? number(value) : isolate(Str
  * @param {string} text
  * @param {Values} [values]
  */
-const fill = (text, values) => (values ? text.replace(PLACEHOLDER, (_, name) => show(values[name] ?? '')) : text);
+function fill(text, values) {
+  if (!values) return text;
+  const filled = text.replace(PLACEHOLDER, (_, name) => show(values[name] ?? ''));
+  return markFor(text, filled) + filled;
+}
+
+/**
+ * Returns the invisible mark that gives a sentence its own direction, if it begins with a name in another one.
+ * dir="auto" and bdi elements go by the first letter, even if that is isolated.
+ * @param {string} text with its placeholders
+ * @param {string} filled
+ */
+function markFor(text, filled) {
+  if (!hasRightToLeft(filled)) return '';
+
+  const words = text.replace(PLACEHOLDER, '');
+  const [first = ''] = STRONG.exec(filled) ?? [];
+  if (!STRONG.test(words) || hasRightToLeft(words) === hasRightToLeft(first)) return '';
+  return hasRightToLeft(words) ? '\u200f' : '\u200e';
+}

@@ -7,7 +7,7 @@ import { describeCall, endsAnswered, isCall, standingCalls } from './calls.mjs';
 import { caveat, isOutdated, mayReferTo, mayReplace } from './encrypted.mjs';
 import { directed, firstDirection } from '../shared/direction.mjs';
 import { dayAt } from '../shared/format.mjs';
-import { direction, list, plural, t } from '../shared/i18n.mjs';
+import { list, plural, t } from '../shared/i18n.mjs';
 import { idOf } from './log.mjs';
 import { inOneLine } from '../shared/mentions.mjs';
 import { repliesTo } from './summaries.mjs';
@@ -439,7 +439,7 @@ export function lastWords(event, me, direct, nameOf = (user) => user, isGroup = 
   if (isCall(event)) return describeCall(event, me, true); // no other end without seconds is listed
   // In a list, the server presents a call as a message.
   if (event.key?.startsWith('call/') && event.text) return describeListedCall(event, me);
-  if (event.kind !== 'message') return directed(notice(event, nameOf, direct), direction);
+  if (event.kind !== 'message') return notice(event, nameOf, direct);
   const text = event.text ? inOneLine(event, event.forwarded || event.from, nameOf)
     : contentOf(event) || t('Message deleted');
   const isolated = `\u2068${text}\u2069`; // its direction is its own, whatever that of the name is

@@ -1,9 +1,8 @@
 // The conversations in the sidebar, below the headings of their sections.
 
-import { directed } from '../shared/direction.mjs';
 import { avatar, h, icon, iconButton, Rows } from '../shared/dom.mjs';
 import { clip, when, writing } from '../shared/format.mjs';
-import { direction, t, tAs } from '../shared/i18n.mjs';
+import { t, tAs } from '../shared/i18n.mjs';
 import { inOneLine } from '../shared/mentions.mjs';
 import { badgeOf } from '../state/badges.mjs';
 import { lastWords } from '../state/items.mjs';
@@ -107,7 +106,7 @@ function faceOf(client, c, isTabStop) {
     isGroup: c.isGroup,
     isPublic: c.isPublic,
     isEncrypted: c.isEncrypted,
-    preview: c.member ? clip(directed(typing, direction)
+    preview: c.member ? clip(typing
       || (draft ? t('Draft: {text}', { text: inOneLine({ text: draft }, me, nameOf) }) : last), 120)
       : t('You’re no longer a member'),
     at: c.last ? when(c.last.ts) : '',
