@@ -1,7 +1,7 @@
 # ap-south, in a cluster with one zone and small machines.
 region: ap-south
 url: https://ap-south.example.net
-image: { repository: registry.example.net/parley, tag: v1.2.0 }
+image: { repository: registry.example.net/parley, tag: v1.3.0 }
 guardUpdates: true # needs a cluster administrator
 links:
   us-east: ["peers.us-east.example.net:7946"]

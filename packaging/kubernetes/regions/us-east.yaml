@@ -1,7 +1,7 @@
 # us-east, in EKS with the AWS Load Balancer Controller.
 region: us-east
 url: https://us-east.example.net
-image: { repository: registry.example.net/parley, tag: v1.2.0 }
+image: { repository: registry.example.net/parley, tag: v1.3.0 }
 guardUpdates: true # needs a cluster administrator
 links:
   eu-west: ["peers.eu-west.example.net:7946"]
