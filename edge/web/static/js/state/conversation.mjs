@@ -88,8 +88,8 @@ export class Conversation {
     const events = held.filter((event, i) => !log.isSparse || event.kind !== 'edit' || ids.has(event.ref) || i === 0)
       .map((event) => (isDeleted(event) ? { ...event, text: undefined, data: undefined, files: undefined } : event))
       .map((event) => (event.summary && (this.isEncrypted || !log.isSparse) ? { ...event, summary: undefined } : event)); // it quotes a reply
-    const threads = [...this.threads].filter(([, mark]) => mark.following || mark.isUnsent)
-      .map(([root, mark]) => [root, mark.record()]);
+    const isKept = (mark) => mark.following || mark.isUnsent || !Cursor.covers(this.read, mark.read);
+    const threads = [...this.threads].filter(([, mark]) => isKept(mark)).map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
     const unread = { ...this.counter.total, upto: Cursor.format(Cursor.max(this.head, log.cursor)) };
     unread.mentions -= this.counter.unreadHails; // Hails keeps those
