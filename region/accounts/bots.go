@@ -39,6 +39,23 @@ func (a *Accounts) IsBotRevoked(ctx context.Context, user string, created int64)
 	return x != nil && created/1000 <= x.GetUpto(), nil
 }
 
+// NewBotTime returns the time of creation that a new bot with a name gets: now, or else just after the revocations of
+// earlier bots with that name.
+func (a *Accounts) NewBotTime(ctx context.Context, user string) (time.Time, error) {
+	revocations, err := a.BotRevocations(ctx, user)
+	if err != nil {
+		return time.Time{}, err
+	}
+
+	created := time.Now()
+	for _, x := range slices.DeleteFunc(revocations, state.IsDeactivation) {
+		if after := time.Unix(x.GetUpto()+1, 0); created.Before(after) {
+			created = after
+		}
+	}
+	return created, nil
+}
+
 // BotRevocation returns the revocation of a bot's token. A bot that reuses a name may be dated a second after now.
 func BotRevocation(b *logpb.Bot, now time.Time) *logpb.Revocation {
 	return &logpb.Revocation{User: b.GetUser(), Upto: max(now.Unix(), b.GetCreated()/1000)}

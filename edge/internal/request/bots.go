@@ -156,14 +156,7 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 		}
 	}
 
-	revocations, err := s.Region.Accounts.BotRevocations(ctx, user)
-	created = time.Now()
-	for _, x := range slices.DeleteFunc(revocations, state.IsDeactivation) {
-		if after := time.Unix(x.GetUpto()+1, 0); created.Before(after) {
-			created = after
-		}
-	}
-	return created, err
+	return s.Region.Accounts.NewBotTime(ctx, user)
 }
 
 func putBot(ctx context.Context, s *Session, bot *logpb.Bot) error {

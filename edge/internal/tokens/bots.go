@@ -80,7 +80,7 @@ func (v *Verifier) verifyBot(ctx context.Context, t botToken) (auth.Identity, *p
 		return b.GetUser() == t.user && subtle.ConstantTimeCompare(b.GetHash(), hash[:]) == 1
 	})
 
-	identity := auth.Identity{User: t.user, Home: t.home, Expires: neverExpires, Issued: time.Now()}
+	identity := auth.Identity{User: t.user, Home: t.home, Expires: neverExpires}
 	switch {
 	case i >= 0 && !bots[i].GetRemoved() && bots[i].GetSuspended():
 		return auth.Identity{}, nil, fmt.Errorf("%w: the bot is suspended because %s was signed out everywhere: "+
@@ -89,7 +89,9 @@ func (v *Verifier) verifyBot(ctx context.Context, t botToken) (auth.Identity, *p
 		identity.Issued = time.UnixMilli(bots[i].GetCreated())
 		return identity, BotScope(bots[i]), nil
 	case i < 0 && t.home != v.region.Name():
-		return identity, &policy.Scope{IsUnchecked: true}, nil
+		// The token may be of a new bot that reuses a name, so the earlier bot's revocation must not apply to it here.
+		identity.Issued, err = v.region.Accounts.NewBotTime(ctx, t.user)
+		return identity, &policy.Scope{IsUnchecked: true}, err
 	case i < 0:
 		isComplete, err := v.region.Peers.HasReconciled(ctx, creator)
 		if err != nil {
