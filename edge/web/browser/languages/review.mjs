@@ -3,8 +3,8 @@
 import path from 'node:path';
 import { findBroken, findCutOff, findEnglish, findMisdirected, findReordered, finishAnimations } from './inspect.mjs';
 
-/** Previews and names that have one line, and end in an ellipsis if they need more. */
-const SHORTENED = '.conv-line, .last-reply, .topic, .whereabouts, .encrypted + .meta > .count';
+/** Previews and names that have one line, and end in an ellipsis if they need more, and what appears on hover. */
+const SHORTENED = '.conv-line, .last-reply, .topic, .whereabouts, .net, .encrypted + .meta > .count';
 
 const USERNAMES = 'alice|bob|carol|dave';
 
