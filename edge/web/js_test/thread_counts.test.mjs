@@ -171,3 +171,19 @@ test('a reply that is read in the room while it is counted isn’t unread', asyn
   await serve(t, followed(0, last));
   assert.equal(unreadOf(t), 0);
 });
+
+test('the views are drawn again when sending the room’s mark clears a thread', async () => {
+  const last = reply(US, 4, 40, { in_thread: false });
+  const about = conversation({ head: `${US}:4`, read: `${US}:3`, unread: { messages: 1 } });
+  const t = await Tab.start({ conversations: [about] });
+  await list(t, followed(1, last, { unread_in_room: 1 }));
+  t.client.select(CONV);
+  await settle();
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [event(US, 3, 30, { replies: 1 }), last] });
+  t.client.seen(t.conv);
+
+  const drawn = [];
+  t.client.on.changed = () => drawn.push(unreadOf(t));
+  t.client.marks.send();
+  assert.deepEqual(drawn, [0]);
+});

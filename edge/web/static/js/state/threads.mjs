@@ -209,7 +209,10 @@ export class Threads {
    */
   onRoomRead(c) {
     if (c.isUnread) return;
-    for (const [root, mark] of c.threads) if (mark.awaitsRoom) this.#refresh(c, root);
+
+    const waiting = [...c.threads].filter(([, mark]) => mark.awaitsRoom);
+    for (const [root] of waiting) this.#refresh(c, root);
+    if (waiting.length > 0) this.#client.on.changed();
   }
 
   /**
