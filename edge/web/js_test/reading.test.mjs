@@ -275,3 +275,13 @@ test('a reaction behind unread messages is read once its message is on screen', 
   await t.socket.answer('thread', { t: 'thread', conv: CONV, root: `${US}/9` });
   assert.deepEqual([await threadMarks(t), t.client.activity.unread.count], [[[`${US}/9`, `${US}:10`]], 0]);
 });
+
+test('mentions above the loaded messages stay in the count while no mark covers them', async () => {
+  const about = { kind: 'room', read: `${US}:2`, unread: { messages: 7, mentions: 2 } };
+  const t = await open(locals(7, 9), about, { more: true, isLinked: true });
+  t.conv.reading.skip(US, 4, 6); // as after "Jump to latest"
+  await look(t, local(7), local(9));
+  await t.socket.answer('history', { t: 'page', conv: CONV, events: [local(3), naming(4), naming(5), local(6)] });
+  await look(t, local(7), local(9));
+  assert.deepEqual([await mark(t), mentions(t)], [undefined, 2]);
+});

@@ -28,7 +28,7 @@ export class Marks {
    */
   look(c, first, last) {
     const { store, me } = this.client;
-    if (!this.stored.has(c)) for (const range of store.get(this.#nameOf(c)) ?? []) c.reading.seen.add(...range);
+    if (!this.stored.has(c)) for (const range of store.get(this.#nameOf(c)) ?? []) c.reading.skip(...range);
     if (Cursor.covers(c.read, c.log.cursor)) {
       this.#store(c);
       return;
@@ -60,8 +60,12 @@ export class Marks {
     this.#store(c);
     this.ahead.readMessages(c);
 
+    // The messages of a badge count until a mark covers them, and only the server knows the skipped ones.
+    const { messages, mentions, more } = c.counter.total;
+    const hasBadge = c.counter.isDirect || mentions > 0;
+    if (hasBadge && c.reading.hasSkippedUnloaded) return;
+
     const unread = c.reading.unseen.concat(c.seenUnmarked(me));
-    const { messages, more } = c.counter.total;
     if (c.reading.hasUnknown || c.log.ahead || (messages === unread.length && !more)) return;
     c.countFrom(unread.sort(compare), me);
     if (c.counter.total.more !== more || c.counter.total.messages !== messages) on.changed();

@@ -48,6 +48,8 @@ export class Reading {
   #lastRead = null;
   /** @type {Position} the events above the loaded ones, at the last look */
   #start = new Map();
+  /** @type {Position} covers the events that count as seen without having been loaded */
+  #skipped = new Map();
 
   /** @param {Conversation} c */
   constructor(c) {
@@ -75,6 +77,24 @@ export class Reading {
   /** Whether there are unread events above the loaded ones of which nothing is known. */
   get hasUnknown() {
     return !Cursor.covers(this.#known(), this.#start);
+  }
+
+  /** Whether events that count as seen, but that the mark doesn't cover, may lie above the loaded ones. */
+  get hasSkippedUnloaded() {
+    const { read, log } = this.#c;
+    return [...this.#skipped]
+      .some(([origin, last]) => (read.get(origin) ?? 0) < Math.min(last, log.start.get(origin) ?? 0));
+  }
+
+  /**
+   * Counts a range of events as seen, whether or not they are loaded.
+   * @param {string} origin
+   * @param {number} first
+   * @param {number} last
+   */
+  skip(origin, first, last) {
+    this.seen.add(origin, first, last);
+    if (first <= last) this.#skipped = Cursor.max(this.#skipped, new Map([[origin, last]]));
   }
 
   /**
@@ -134,7 +154,7 @@ export class Reading {
     const { missed } = this;
     for (const [origin, seq] of this.#c.log.backlog ?? []) {
       const last = missed.findLast((event) => event.origin === origin);
-      this.seen.add(origin, (last?.seq ?? 0) + 1, seq);
+      this.skip(origin, (last?.seq ?? 0) + 1, seq);
     }
   }
 
