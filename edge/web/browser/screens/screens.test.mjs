@@ -130,8 +130,10 @@ for (const [where, options] of Object.entries({ 'a desk': DESK, 'a phone': PHONE
     await judged(first, 'the sign-in form');
     await context.close();
     const alice = await enter(browser, world, 'alice', { ...options, enter: async (page) => {
+      const signIn = page.getByRole('button', { name: 'Sign in as alice' });
+      await signIn.waitFor();
       await judged(page, 'the question before a sign-in');
-      await page.getByRole('button', { name: 'Sign in as alice' }).click();
+      await signIn.click();
     } });
     const { page } = alice;
     const closed = async () => {
