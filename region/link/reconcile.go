@@ -125,13 +125,12 @@ func (r *reader) reconcile(ctx context.Context, silenceTimer *progress.Timer, fo
 			return err
 		}
 		for _, item := range last.GetItems() {
-			if snapshot := item.GetSnapshot(); len(snapshot.GetHeads()) > 0 {
-				err := r.fetchDifferences(ctx, last, snapshot, formerOrigin != "" || r.mode == supplementing)
-				if r.mode == supplementing && errors.Is(err, shard.ErrUnavailable) {
-					skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
-				} else if err != nil {
-					return fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
-				}
+			snapshot := item.GetSnapshot()
+			err := r.reconcileConversation(ctx, last, snapshot, formerOrigin != "" || r.mode == supplementing)
+			if r.mode == supplementing && errors.Is(err, shard.ErrUnavailable) {
+				skipped = fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
+			} else if err != nil {
+				return fmt.Errorf("reconcile %x: %w", snapshot.GetConv(), err)
 			}
 		}
 	}
@@ -185,6 +184,46 @@ func (r *reader) writeReconciled(
 		return result.Refusal
 	}
 	return err
+}
+
+// reconcileConversation fetches what this region lacks of a conversation, once the other region's snapshot of it has
+// been written. It does nothing for a nil snapshot.
+func (r *reader) reconcileConversation(
+	ctx context.Context, source *linkpb.ReconcileBatch, snapshot *logpb.ConversationSnapshot, areLate bool,
+) (err error) {
+	if state.IsForFormerReplica(snapshot) {
+		if snapshot, err = r.mergeFullSnapshot(ctx, source, snapshot); err != nil {
+			return err
+		}
+	}
+	if len(snapshot.GetHeads()) == 0 {
+		return nil
+	}
+	return r.fetchDifferences(ctx, source, snapshot, areLate)
+}
+
+// mergeFullSnapshot requests, writes and returns the full snapshot of a conversation that the other region wrongly
+// thinks has no members here. It returns nil if there really are none.
+//
+// The other region may never learn of those members by itself. If the members whom this region knew there have left,
+// this region makes the same mistake, and the room would stay split in two.
+func (r *reader) mergeFullSnapshot(
+	ctx context.Context, source *linkpb.ReconcileBatch, partial *logpb.ConversationSnapshot,
+) (*logpb.ConversationSnapshot, error) {
+	conv, err := event.ConvFromBytes(partial.GetConv())
+	if err != nil {
+		return nil, err
+	}
+	view, err := r.localShard().Conversation(ctx, conv)
+	if err != nil || view == nil || !view.NeedsReplica {
+		return nil, err
+	}
+
+	full, err := r.requestSnapshot(ctx, conv)
+	if err != nil {
+		return nil, err
+	}
+	return full, r.writeReconciled(ctx, source, false, r.withoutSkipped([]*logpb.ReplicationItem{{Snapshot: full}}))
 }
 
 // fetchDifferences fetches the events of a conversation that this region lacks: the events beyond its heads and in its

@@ -200,9 +200,7 @@ func (t *txn) keepStrayDeletion(c *conversation, e *event.Event) error {
 
 // hasOnlyLeaves reports whether a snapshot has the form that sendLeaves writes: only ended memberships, and no heads.
 func (t *txn) hasOnlyLeaves(snapshot *logpb.ConversationSnapshot) bool {
-	memberships := snapshot.GetMemberships()
-	return t.version >= versionFormerReplicas && len(snapshot.GetHeads()) == 0 && len(memberships) > 0 &&
-		!slices.ContainsFunc(memberships, isCurrent)
+	return t.version >= versionFormerReplicas && IsForFormerReplica(snapshot) && len(snapshot.GetMemberships()) > 0
 }
 
 func isCurrent(membership *logpb.Membership) bool { return !membership.GetLeft() }

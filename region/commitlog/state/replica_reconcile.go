@@ -182,6 +182,13 @@ func (r Reader) reconcileSnapshot(c *conversation, region string) (*logpb.Conver
 	return snapshot, err
 }
 
+// IsForFormerReplica reports whether a snapshot has neither heads nor current members. Reconcile returns such a
+// snapshot if it knows of no member in the reconciling region, although one may have joined there meanwhile.
+func IsForFormerReplica(snapshot *logpb.ConversationSnapshot) bool {
+	hasMembers := slices.ContainsFunc(snapshot.GetMemberships(), isCurrent)
+	return snapshot != nil && len(snapshot.GetHeads()) == 0 && !hasMembers
+}
+
 // applyReconciliation applies the changes that a reconciliation has found. The last batch sets the position from which
 // the link resumes reading.
 func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (Result, error) {
