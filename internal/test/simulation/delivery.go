@@ -126,13 +126,15 @@ func (r *run) checkConnectionsLasted() {
 		return
 	}
 
-	// The effects of some steps outlast a settle: a relay leaves its detour minutes later, for example.
+	// The effects of some faults outlast a settle. Minutes later, a relay leaves its detour, and a client that took an
+	// event stream after a slow handshake returns to a WebSocket.
 	hadFault := slices.ContainsFunc(r.decisions, (*decision).isFault)
 	for _, s := range r.sessions {
 		if s.settled == nil || s.settled == s.connection() || r.maySignOut(s.Name) {
 			continue
 		}
-		if isRelayed := s.settled.home != s.entry; !isRelayed || !hadFault {
+		isRelayed := s.settled.home != s.entry
+		if isExplained := hadFault && (isRelayed || s.settled.hasLeftStream); !isExplained {
 			r.report(s.violation(deliveredLive, "needless reconnect", "was disconnected: %s", s.settled.end))
 		}
 	}

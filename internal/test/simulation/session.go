@@ -60,6 +60,8 @@ type connection struct {
 	// calmSince is the time since which no step has given events a reason to be late. It is zero if one has.
 	calmSince time.Time
 	end       string // why it has ended
+	// hasLeftStream means that it was an event stream, which the client has ended to continue on a WebSocket.
+	hasLeftStream bool
 }
 
 // session returns a user's client at a region. It stays connected for the rest of the run.
@@ -147,6 +149,9 @@ func (s *session) handleState(state client.State) {
 		return
 	}
 
+	if s.current != nil { // the only end that a client doesn't report, unless it roams
+		s.current.hasLeftStream = true
+	}
 	s.welcomes++
 	s.current = &connection{
 		home:        state.Welcome.Home,
