@@ -359,3 +359,15 @@ test('the console and its dialogs stay English and left to right in Arabic', asy
   await isEnglish(page.locator('.dialog'));
   await alice.person.leave();
 });
+
+test('the console’s toasts stay English in Arabic', async () => {
+  const signIn = (page) => page.getByRole('button', { name: 'alice' }).click();
+  const alice = await open({}, { ...WIDE, locale: 'ar-EG', enter: signIn });
+  const { page } = alice;
+  await page.evaluate(() => { location.hash = '#/admin/reports'; });
+  await page.locator('.console').getByRole('button', { name: 'Dismiss', exact: true }).first().click();
+  const toast = page.locator('.toast', { hasText: 'Report dismissed.' });
+  const seen = await toast.evaluate((el) => [el.lang, el.dir, el.querySelector('button').ariaLabel]);
+  assert.deepEqual(seen, ['en', 'ltr', 'Dismiss']);
+  await alice.person.leave();
+});

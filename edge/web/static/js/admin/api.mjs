@@ -2,6 +2,7 @@
 
 import { explainAdmin } from '../shared/errors.mjs';
 import { transfer } from '../shared/transfer.mjs';
+import { keepEnglish } from './english.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 
@@ -62,7 +63,7 @@ export class Admin {
 
   /** @param {string} message */
   notify(message) {
-    this.client.on.notice(message);
+    keepEnglish(this.client.on.notice(message));
   }
 
   /**

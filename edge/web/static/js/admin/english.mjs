@@ -29,6 +29,12 @@ export function menu(beside, content) {
   Object.assign(/** @type {Element} */ (document.querySelector('.menu[open]')), ENGLISH);
 }
 
+/** @param {HTMLElement} toast */
+export function keepEnglish(toast) {
+  Object.assign(toast, ENGLISH);
+  Object.assign(/** @type {Element} */ (toast.querySelector('button')), { title: 'Dismiss', ariaLabel: 'Dismiss' });
+}
+
 /** @type {typeof sharedDownload} */
 export const download = (path, name, token) => sharedDownload(path, name, token).catch(({ cause }) => {
   throw new Error(cause ? explainAdmin(cause) : 'The download was interrupted. Try again.');
