@@ -159,7 +159,8 @@ func (c *conversation) countDown(mark event.Cursor) {
 
 	for _, e := range c.events {
 		isPassed := e.Seq > c.read.Get(e.Origin) && e.Seq <= mark.Get(e.Origin)
-		if isPassed && e.From != c.me && e.CountsAsUnread() && e.HasContent() {
+		isCounted := e.From != c.me && e.CountsAsUnread() && e.HasContent() && !c.isLeftOut(e.ID())
+		if isPassed && isCounted {
 			c.info.Unread.Messages--
 		}
 	}

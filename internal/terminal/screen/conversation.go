@@ -30,7 +30,8 @@ type conversation struct {
 	hasLeft          bool               // this user is no longer a member
 	deletedBy        string             // see noteDeletion
 	hasMemberChanges bool               // members have changed since the server sent their number
-	isCountCut       bool               // the server may count more unread messages if it is asked
+	isCountStale     bool               // the server may count the unread messages differently if it is asked
+	isRecounting     bool               // it was asked
 	lastOwnChange    *event.Event       // the last join or leave that names this user, in order
 	confirmed        wire.Event         // the latest change with an effect, which arrives before its delivery
 
@@ -116,9 +117,12 @@ func (c *conversation) describe(about *wire.Conversation) {
 		c.delivered = c.delivered.Max(about.Head)
 	}
 	c.info, c.hasLeft = about, false
-	c.isCountCut = about.Unread != nil && about.Unread.More
+	c.isCountStale = c.isCountStale || (about.Unread != nil && about.Unread.More)
 	c.head = c.head.Max(about.Head)
 	c.readUpTo(about.Read)
+	if about.Unread != nil {
+		c.noteReadAhead(about.Unread.ReadAhead)
+	}
 	if about.Last != nil {
 		c.last = c.last.Max(about.Last.Stamp)
 	}
@@ -250,6 +254,9 @@ func (c *conversation) unread(me string) int {
 		n, _ = c.unreadSinceInfo(c.events)
 	} else { // all events that are not loaded count
 		n = int(min(c.read.Count(c.head), 1<<20))
+		if c.isDirect() {
+			n -= len(c.reading.ahead)
+		}
 		for _, e := range slices.Concat(c.events, c.window.changes) {
 			if e.Seq > c.read.Get(e.Origin) && (e.From == me || !e.CountsAsUnread()) {
 				n--

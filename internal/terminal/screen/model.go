@@ -294,6 +294,10 @@ func (m *model) handleClientMsg(msg tea.Msg) tea.Cmd {
 			c.readUpTo(msg.Upto)
 			c.applyDMSettings(msg.DMSettings)
 		}
+	case *wire.ThreadMark:
+		if c := m.conversations[msg.Conv]; c != nil && !c.read.Covers(msg.Read) {
+			c.isCountStale = true // a message may be read ahead
+		}
 	case *wire.TypingNotice:
 		if c := m.conversations[msg.Conv]; c != nil && msg.From != m.user {
 			c.typing[msg.From] = time.Now()

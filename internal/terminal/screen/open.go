@@ -45,7 +45,7 @@ func (m *model) openConversation(conv event.Conv) tea.Cmd {
 		c.unreadFrom = append(event.Cursor{}, c.read...)
 		isExact := c.isListed() || (c.hasServerCount() && !c.info.Unread.More)
 		c.scroll.seek = (isExact && n < maxUnread) || c.read.Count(c.head) < maxUnread // more would take long to load
-		c.scroll.awaitsBacklog = (n > minBacklog || c.isCountCut) && !c.isMarkLoaded() && !c.hasLeft
+		c.scroll.awaitsBacklog = (n > minBacklog || c.isCountStale) && !c.isMarkLoaded() && !c.hasLeft
 	}
 	c.version++
 

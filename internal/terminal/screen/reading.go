@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -19,6 +20,8 @@ type reading struct {
 	latest    event.Place   // of the latest known event that the mark covers
 	isListing bool          // unread events were requested
 	hasFailed bool          // the latest request has failed
+
+	ahead map[event.ID]bool // the messages that are read ahead, listed or not
 }
 
 // unreadEvent is an event that the read mark doesn't cover.
@@ -97,6 +100,7 @@ func (c *conversation) noteEdit(e *event.Event) {
 	if u := c.reading.find(e.Ref); u != nil && u.editedAt.Before(e.Place()) {
 		u.editedAt = e.Place()
 		u.isMention = c.isMentionedBy(e) || (u.isMention && slices.Contains(e.Mentions, event.MentionActive))
+		c.applyReadAhead(u)
 	}
 }
 
@@ -128,6 +132,8 @@ func (c *conversation) listUnread(e *event.Event) {
 	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(c.events, isCopy)}
 	u.isMention = c.isMentionedBy(e) ||
 		(slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute)
+	c.applyReadAhead(&u)
+
 	at := len(r.unread)
 	for at > 0 && u.Before(r.unread[at-1].Place) {
 		at--
@@ -174,6 +180,7 @@ func (c *conversation) readUpTo(cursor event.Cursor) {
 		}
 		return isRead
 	})
+	maps.DeleteFunc(r.ahead, func(id event.ID, _ bool) bool { return id.Seq <= c.read.Get(id.Origin) })
 	for _, e := range slices.Backward(c.events) {
 		if e.Seq <= c.read.Get(e.Origin) {
 			r.passed(e.Place())

@@ -14,7 +14,8 @@ import (
 // maxRecounts is how many unread counts are requested at a time.
 const maxRecounts = 4
 
-// fetchUnreadCounts requests the unread counts that a list has cut short, starting with direct conversations.
+// fetchUnreadCounts requests the unread counts that a list has cut short, or that a thread mark may have changed. It
+// starts with direct conversations.
 func (m *model) fetchUnreadCounts() tea.Cmd {
 	if !m.online {
 		return nil
@@ -23,8 +24,7 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 	var direct, rooms []*conversation
 	for _, conv := range m.order {
 		switch c := m.conversations[conv]; {
-		case !c.isCountCut || c.hasLeft:
-		case c.hasNewestPage || c.isListed(): // it doesn't use the server's count
+		case !c.isCountStale || c.isRecounting || c.hasLeft:
 		case c.isDirect():
 			direct = append(direct, c)
 		default:
@@ -42,7 +42,7 @@ func (m *model) fetchUnreadCounts() tea.Cmd {
 
 // recount requests the unread count of a conversation.
 func (m *model) recount(c *conversation) tea.Cmd {
-	c.isCountCut = false
+	c.isCountStale, c.isRecounting = false, true
 	m.recounts++
 
 	return m.request(func(ctx context.Context) answerMsg {
@@ -55,10 +55,12 @@ func (m *model) recount(c *conversation) tea.Cmd {
 			case err != nil && !isRefused:
 				return recountLater(c, retryPage)
 			case err == nil && !c.hasLeft:
+				isStale := c.isCountStale // since the request
 				c.describe(about)
-				c.isCountCut = false // asking again would not count further
+				c.isCountStale = isStale // asking again would not count further
 			}
 
+			c.isRecounting = false
 			m.recounts--
 			return nil
 		}
@@ -69,7 +71,7 @@ func (m *model) recount(c *conversation) tea.Cmd {
 func recountLater(c *conversation, delay time.Duration) tea.Cmd {
 	return tea.Tick(delay, func(time.Time) tea.Msg {
 		return answerMsg(func(m *model) tea.Cmd {
-			c.isCountCut = true
+			c.isCountStale, c.isRecounting = true, false
 			m.recounts--
 			return nil
 		})
