@@ -11,7 +11,8 @@
 //   - The visible part of a conversation does not move when events are added above or below it.
 //   - A message is marked read only after it was on the screen, was dismissed, or was skipped with End. A late one,
 //     which sorts before an event that was read, can't be skipped. A bar counts the unseen messages above the screen.
-//   - A mention or a direct message that the user has read on another device has no badge, even behind skipped ones.
+//   - A mention or a direct message that the user has seen behind skipped ones loses its badge on all their devices,
+//     whichever of them has shown it. The skipped ones stay unread.
 //   - In an outage, the available messages are shown. A notice stands for the others until they load by themselves, and
 //     the read mark waits for them.
 //   - An unread count that the server's list has cut short is requested again, so busy rooms hide no other badge.

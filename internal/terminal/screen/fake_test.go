@@ -35,6 +35,9 @@ type fake struct {
 	blocked map[event.Conv]bool
 	follows []event.ID
 
+	threadMarks   []event.ID
+	threadMarkErr error
+
 	directory fakeDirectory
 	files     fakeFiles
 

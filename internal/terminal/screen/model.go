@@ -29,6 +29,7 @@ type clientAPI interface {
 	Pins(context.Context, wire.ListPins) (*wire.Page, error)
 	Thread(ctx context.Context, conv event.Conv, root event.ID) (*wire.Thread, error)
 	Follow(ctx context.Context, conv event.Conv, root event.ID, follow bool) (*wire.Thread, error)
+	MarkThread(ctx context.Context, conv event.Conv, root event.ID, upto event.Cursor) (*wire.Thread, error)
 	Search(context.Context, wire.Search) (*wire.Found, error)
 	FindProfiles(context.Context, wire.Find) (*wire.Profiles, error)
 	Profiles(ctx context.Context, users ...string) ([]wire.Profile, error)
@@ -83,6 +84,8 @@ type model struct {
 	hasOpenedFirst bool         // the first conversation to open was selected
 	maxOpenEvents  int          // maximum number of events of the open conversation while its end is visible
 	recounts       int          // requests for unread counts that are under way
+
+	threadMarks threadMarks
 
 	retries          int       // requests for unavailable pages that are under way
 	isReloading      bool      // a request for a panel's unavailable results is under way
@@ -193,7 +196,7 @@ func (m *model) currentConversation() *conversation { return m.conversations[m.o
 func (m *model) Update(msg tea.Msg) (tea.Model, tea.Cmd) {
 	cmd := tea.Batch(m.handle(msg), m.markInView(), m.fetchUnread())
 	return m, tea.Batch(cmd, m.tick(), m.fetchNearby(), m.fetchMemberCount(), m.fetchUnreadCounts(),
-		m.updateEncryption())
+		m.sendThreadMark(), m.updateEncryption())
 }
 
 func (m *model) handle(msg tea.Msg) tea.Cmd {

@@ -44,20 +44,28 @@ func (m *model) markInView() tea.Cmd {
 	}
 
 	covered := 0
-	if above, _ := m.missed(c); len(above) > 0 {
+	above, _ := m.missed(c)
+	if len(above) > 0 {
 		covered = 1 // by the bar
 	}
 	first, last := m.visible(c, covered)
 
 	var wait time.Duration
+	var seen []event.ID
 	for _, u := range c.reading.unseen() {
 		c.noteDelay(u.id(), u.Stamp, c.reading.latest.Stamp)
 		if c.known[u.id()] && !u.Before(first) && !last.Before(u.Place) {
 			left := time.Until(u.settlesAt)
 			u.isUnseen, u.isInView, wait = left > 0, left > 0, max(wait, left)
+			if !u.isUnseen {
+				seen = append(seen, u.id())
+			}
 		}
 	}
 	m.setReadMark(c, c.nextMark())
+	if len(above) > 0 {
+		m.readAhead(c, seen)
+	}
 
 	if wait == 0 || m.isSettling {
 		return nil

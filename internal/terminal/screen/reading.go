@@ -1,6 +1,7 @@
 package screen
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -34,6 +35,10 @@ type unreadEvent struct {
 	settlesAt time.Time // from when being on the screen counts as seen
 
 	editedAt event.Place // of its latest known edit
+
+	root          event.ID // of its thread; its own ID unless it is a reply
+	isInThread    bool     // it stays in its thread
+	hasThreadMark bool     // one was queued for it
 }
 
 func (u *unreadEvent) id() event.ID { return event.ID{Origin: u.Origin, Seq: u.seq} }
@@ -130,6 +135,7 @@ func (c *conversation) listUnread(e *event.Event) {
 	}
 	isNews := e.CountsAsUnread() && e.From != c.me && e.HasContent() && !c.hasExpired(e)
 	u := unreadEvent{Place: e.Place(), seq: e.Seq, isUnseen: isNews && !slices.ContainsFunc(c.events, isCopy)}
+	u.root, u.isInThread = cmp.Or(e.Root(), e.ID()), e.InThread
 	u.isMention = c.isMentionedBy(e) ||
 		(slices.Contains(e.Mentions, event.MentionActive) && time.Since(time.UnixMilli(e.Stamp.TS)) < time.Minute)
 	c.applyReadAhead(&u)

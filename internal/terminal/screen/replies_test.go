@@ -17,6 +17,19 @@ func (f *fake) Thread(_ context.Context, conv event.Conv, root event.ID) (*wire.
 	return &wire.Thread{Conv: conv, Root: root, Following: slices.Contains(f.follows, root)}, nil
 }
 
+func (f *fake) MarkThread(ctx context.Context, conv event.Conv, root event.ID, _ event.Cursor) (*wire.Thread, error) {
+	f.mu.Lock()
+	err := f.threadMarkErr
+	if err == nil {
+		f.threadMarks = append(f.threadMarks, root)
+	}
+	f.mu.Unlock()
+	if err != nil {
+		return nil, err
+	}
+	return f.Thread(ctx, conv, root)
+}
+
 func (f *fake) Follow(ctx context.Context, conv event.Conv, root event.ID, follow bool) (*wire.Thread, error) {
 	f.mu.Lock()
 	if f.follows = slices.DeleteFunc(f.follows, func(id event.ID) bool { return id == root }); follow {
