@@ -89,6 +89,9 @@ func TestABacklogCrossesANarrowLink(t *testing.T) {
 func (b backlog) cross(t *testing.T) {
 	regions := b.start(t)
 	aa, bb := regions[0], regions[1]
+	for _, r := range regions {
+		r.awaitBalance(t) // a new leader would request what is under way a second time
+	}
 	c := openChat(t, aa, bb)
 	aa.limitFrom(t, bb.site, b.limit)
 	bb.limitFrom(t, aa.site, b.limit)

@@ -18,6 +18,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/parleytest"
 	"github.com/parley-chat/parley/internal/tools/localnode"
+	"github.com/parley-chat/parley/internal/tools/localnode/spread"
 	"github.com/parley-chat/parley/internal/transport/certs"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -143,6 +144,25 @@ func (r *region) linkProblem(t *testing.T) string {
 		}
 	}
 	return ""
+}
+
+// awaitBalance waits until the region has spread its leaders, which all start on one node.
+func (r *region) awaitBalance(t *testing.T) {
+	var names []string
+	for _, n := range r.nodes {
+		names = append(names, n.Name)
+	}
+
+	parleytest.Until(t, func() string {
+		shards, err := (&admin.Client{URL: "http://" + r.nodes[0].Admin}).Voters(t.Context(), admin.VotersChange{})
+		if err == nil {
+			err = spread.CheckLeaders(shards, names)
+		}
+		if err != nil {
+			return fmt.Sprint(r.name, ": ", err)
+		}
+		return ""
+	})
 }
 
 // user is a client that counts the messages that it receives.
