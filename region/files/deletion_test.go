@@ -1,14 +1,18 @@
 package files
 
 import (
+	"context"
 	"sync"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/files/internal/filespb"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Only eu has the forwarded message, and us has no reason to examine the file again.
@@ -44,6 +48,48 @@ func TestKeeperThatWasAwayLearnsOfTheLastDeletionInAnotherRegion(t *testing.T) {
 	w.setDown(us, false)
 	w.work()
 	w.requireGone(file)
+}
+
+// settleFailure is a link on which only Settle requests fail.
+type settleFailure struct{ grpc.ClientConnInterface }
+
+func (c settleFailure) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
+	if method == filespb.Files_Settle_FullMethodName {
+		return shard.ErrUnavailable
+	}
+	return c.ClientConnInterface.Invoke(ctx, method, args, reply, opts...)
+}
+
+// Eu has a cached copy, but not the message. The fault is too brief for its sweeper to notice.
+func TestHolderThatMissesADeletionIsToldAgain(t *testing.T) {
+	for name, faulty := range map[string]string{"the request fails": us, "the holder can't ask back": eu} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t)
+			home, room := w.sites[us], w.room(us)
+			file := home.upload([]byte("hello"))
+			message := room.send(file)
+			w.sites[eu].requireContent(file.ID, "hello")
+			w.work()
+
+			healthy := w.sites[faulty].cfg.Conn
+			w.sites[faulty].cfg.Conn = func(other string) (grpc.ClientConnInterface, error) {
+				if faulty == eu {
+					return nil, shard.ErrUnavailable
+				}
+				conn, err := healthy(other)
+				return settleFailure{conn}, err
+			}
+			room.delete(message)
+			require.NoError(t, home.removeDeleted(t.Context(), home.shard))
+			require.NoError(t, w.sweepers[us].step(t.Context()))
+			require.Equal(t, []string{eu}, w.holders(copyDir, file))
+
+			w.sites[faulty].cfg.Conn = healthy
+			w.work()
+			w.requireGone(file)
+			require.Empty(t, home.list(unsentDir))
+		})
+	}
 }
 
 // Only eu had the message, so us still lists the file as unsent.

@@ -121,20 +121,30 @@ func (f *Files) canHandOver(ctx context.Context) bool {
 	return r.Peers.Check(ctx, r.Shards()[0], feature.FileHandover) == nil
 }
 
-// removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. A holder
-// that misses the request finds out in its next sweep. isDone is false while this region holds the file.
+// removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. The
+// sweeper repeats that if a request fails. A holder that is away finds out in its next sweep. isDone is false while
+// this region holds the file, or has a holder to tell.
 func (f *Files) removeEverywhere(ctx context.Context, x *findings) (isDone bool, err error) {
 	isHeld, err := f.removeOrHold(ctx, x)
+	if !f.tellHolders(ctx, x) {
+		return false, errors.Join(err, f.settleSoon(ctx, x.id))
+	}
+	return !isHeld && err == nil, err
+}
 
+// tellHolders asks the other holders of a file to settle it, and reports whether all have.
+func (f *Files) tellHolders(ctx context.Context, x *findings) (areTold bool) {
 	ctx, cancel := context.WithTimeout(ctx, smallTimeout)
 	defer cancel()
+
+	areTold = true
 	for name := range x.holdings {
 		if name != f.cfg.Region {
-			_, _ = f.askToSettle(ctx, name, &filespb.SettleRequest{Id: x.id})
+			_, err := f.askToSettle(ctx, name, &filespb.SettleRequest{Id: x.id})
+			areTold = areTold && err == nil
 		}
 	}
-
-	return !isHeld && err == nil, err
+	return areTold
 }
 
 // askToKeep asks a keeper to fetch a file. It fails unless that region confirms that it keeps the file.
@@ -179,6 +189,9 @@ func (f *Files) answerSettleFor(ctx context.Context, id, leaving string) (isKeep
 	}
 	if found[0].isDeleted() {
 		_, err := f.removeOrHold(ctx, found[0])
+		return false, err
+	}
+	if err := found[0].failure(""); err != nil && !found[0].isUsed() { // that region may have the deletion
 		return false, err
 	}
 
