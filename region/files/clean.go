@@ -133,7 +133,7 @@ func (f *Files) removeIfUnneeded(ctx context.Context, x *findings) error {
 func (f *Files) settleSoon(ctx context.Context, id string) error {
 	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	return f.bucketError(f.cfg.Bucket.Put(ctx, unsentDir+id, newBytes([]byte{1}), 1))
+	return f.bucketError(f.unplacedVault().bucket.Put(ctx, unsentDir+id, newBytes([]byte{1}), 1))
 }
 
 // remove removes a file, whether it is kept or cached.

@@ -315,6 +315,11 @@ func (v vault) readJSON(ctx context.Context, name string, into any) (_ keyring.I
 
 // write writes a description.
 func (f *Files) write(ctx context.Context, name string, d description) error {
+	return f.writeTo(ctx, f.vault(), name, d)
+}
+
+// writeTo is write with a given vault.
+func (f *Files) writeTo(ctx context.Context, v vault, name string, d description) error {
 	data, err := json.Marshal(d)
 	if err != nil {
 		return err
@@ -323,5 +328,5 @@ func (f *Files) write(ctx context.Context, name string, d description) error {
 
 	ctx, cancel := progress.WithTimeout(ctx, smallTimeout)
 	defer cancel()
-	return f.bucketError(f.vault().put(ctx, name, newBytes(data), int64(len(data))))
+	return f.bucketError(v.put(ctx, name, newBytes(data), int64(len(data))))
 }

@@ -336,7 +336,7 @@ func (f *Files) recordConvs(ctx context.Context, x *findings) error {
 
 // redescribe replaces the description of a kept file.
 func (f *Files) redescribe(ctx context.Context, d description) error {
-	if err := f.write(ctx, fileDir+d.ID+infoSuffix, d); err != nil {
+	if err := f.writeTo(ctx, f.unplacedVault(), fileDir+d.ID+infoSuffix, d); err != nil {
 		return err
 	}
 

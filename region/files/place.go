@@ -28,6 +28,16 @@ func (b placedBucket) Put(ctx context.Context, name string, content io.Reader, s
 	return b.Bucket.Put(ctx, name, content, size)
 }
 
+// unplacedVault returns the vault without the zone check. It is for marks and rewrites, which add no content, and which
+// a deletion or a rotation needs wherever the bucket is.
+func (f *Files) unplacedVault() vault {
+	v := f.vault()
+	if placed, ok := v.bucket.(placedBucket); ok {
+		v.bucket = placed.Bucket
+	}
+	return v
+}
+
 // isOutside reports whether the bucket is known to reject writes. Other regions' files are then streamed, not copied.
 func (f *Files) isOutside(ctx context.Context) bool {
 	return f.cfg.Place != nil && errors.As(f.checkPlace(ctx), new(*storage.OutsideError))

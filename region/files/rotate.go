@@ -35,10 +35,7 @@ import (
 // Reencrypt is one pass of a rotation: it rewrites all files that aren't stored with the primary key. See
 // keyring.Rotation. Only the leader of shard 0 calls it, one pass at a time.
 func (f *Files) Reencrypt(ctx context.Context, primary keyring.ID, report func(keyring.Counts)) error {
-	v := f.vault()
-	if placed, ok := v.bucket.(placedBucket); ok { // a rewrite adds no content, so it needs no zone check
-		v.bucket = placed.Bucket
-	}
+	v := f.unplacedVault()
 	if err := v.reencryptMarker(ctx, primary, f.cfg.Now()); err != nil {
 		return err
 	}
