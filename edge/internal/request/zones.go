@@ -36,6 +36,9 @@ func refusePinned(ctx context.Context, s *Session, id uint64, q request) *wire.E
 		if onStandby {
 			return unavailableIn(id, q.conv, sentence.ZoneHomeDown)
 		}
+		if q.name == wire.TypeSend || q.name == wire.TypeTopic { // the log would store the text before it refuses it
+			return s.errorFrame(id, q.conv, state.NotMember(q.room))
+		}
 	case q.Access != policy.Readers && q.name != wire.TypeRemove && !s.Region.Zones.Holds(zone):
 		return unavailableIn(id, q.conv, sentence.ZoneReadOnly(zone.GetName()))
 	}
