@@ -197,6 +197,10 @@ func (x *erasure) eraseConversation(ctx context.Context, sh shard.Shard, c *logp
 
 	// A former replica does not know the current topic. The deletions of the other regions reach it.
 	withTopics := !x.onlyCount && (hasReplica || len(homes) == 0)
+	if withTopics {
+		x.note(x.eraseCurrentTopic(ctx, sh, c))
+	}
+
 	readsAll := len(homes) == 0 || slices.Min(homes) == x.name
 	if readsAll && x.history.CanReadElsewhere(c.GetZone()) {
 		err := x.erasePages(ctx, sh, c, false, withTopics)
@@ -209,6 +213,20 @@ func (x *erasure) eraseConversation(ctx context.Context, sh shard.Shard, c *logp
 	if !x.onlyCount {
 		x.note(x.erasePages(ctx, sh, c, true, withTopics))
 	}
+}
+
+// eraseCurrentTopic erases a room's topic if it names the user as its author. The pages lack it if its event is lost.
+func (x *erasure) eraseCurrentTopic(ctx context.Context, sh shard.Shard, c *logpb.ConversationSnapshot) error {
+	topic := c.GetTopic()
+	if topic.GetAuthor() != x.user {
+		return nil
+	}
+
+	erase := &logpb.EraseEvents{Conv: c.GetConv(), User: x.user}
+	stamp := logpb.ToStamp(topic.GetTs(), topic.GetN())
+	x.addTopic(ctx, sh, erase, &event.Event{Origin: topic.GetOrigin(), Seq: topic.GetSeq(), Stamp: stamp})
+	_, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase})
+	return err
 }
 
 // erasePages reads a conversation, and deletes the user's events in it. localOnly is as in history.Query.

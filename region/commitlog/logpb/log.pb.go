@@ -1114,7 +1114,8 @@ type Topic struct {
 	Ts            int64                  `protobuf:"varint,2,opt,name=ts,proto3" json:"ts,omitempty"` // stamp and origin of the event that set it
 	N             uint32                 `protobuf:"varint,3,opt,name=n,proto3" json:"n,omitempty"`
 	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"`
-	Seq           uint64                 `protobuf:"varint,850,opt,name=seq,proto3" json:"seq,omitempty"` // of that event; from version 4 on
+	Seq           uint64                 `protobuf:"varint,850,opt,name=seq,proto3" json:"seq,omitempty"`       // of that event; from version 4 on
+	Author        string                 `protobuf:"bytes,4800,opt,name=author,proto3" json:"author,omitempty"` // of the text, so that an erasure finds it even if its event is lost; from version 10 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1182,6 +1183,13 @@ func (x *Topic) GetSeq() uint64 {
 		return x.Seq
 	}
 	return 0
+}
+
+func (x *Topic) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
 }
 
 // Role is the latest role that an owner gave a user in a room. It ends when the user joins again.
@@ -8787,13 +8795,14 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\aremoved\x18\x02 \x01(\bR\aremoved\x12\x0e\n" +
 	"\x02ts\x18\x03 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x04 \x01(\rR\x01n\x12\x16\n" +
-	"\x06origin\x18\x05 \x01(\tR\x06origin\"d\n" +
+	"\x06origin\x18\x05 \x01(\tR\x06origin\"}\n" +
 	"\x05Topic\x12\x12\n" +
 	"\x04text\x18\x01 \x01(\tR\x04text\x12\x0e\n" +
 	"\x02ts\x18\x02 \x01(\x03R\x02ts\x12\f\n" +
 	"\x01n\x18\x03 \x01(\rR\x01n\x12\x16\n" +
 	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x11\n" +
-	"\x03seq\x18\xd2\x06 \x01(\x04R\x03seq\"\x91\x01\n" +
+	"\x03seq\x18\xd2\x06 \x01(\x04R\x03seq\x12\x17\n" +
+	"\x06author\x18\xc0% \x01(\tR\x06author\"\x91\x01\n" +
 	"\x04Role\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04role\x18\x02 \x01(\tR\x04role\x12\x0e\n" +

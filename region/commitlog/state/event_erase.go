@@ -49,6 +49,9 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		if err != nil {
 			return Result{}, err
 		}
+		if t.version >= versionTopicAuthors && target != nil && target.Kind == event.KindLost {
+			target = nil // like an event that isn't stored here, it doesn't tell its author
+		}
 		dbKey := idempotencyKeyOf(e)
 		used, err := t.key(dbKey)
 		if err != nil {

@@ -61,6 +61,9 @@ func (t *txn) topicOf(e *event.Event) *logpb.Topic {
 	if t.version >= VersionEraseTopics {
 		topic.Seq = e.Seq
 	}
+	if t.version >= versionTopicAuthors && e.Text != "" {
+		topic.Author = e.From
+	}
 	return topic
 }
 

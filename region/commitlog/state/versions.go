@@ -339,4 +339,6 @@ const (
 	VersionUnusedRegions = 10
 	// VersionNodeLists is the first version that lists the nodes of each region: see admin_nodes.go.
 	VersionNodeLists = 10
+	// versionTopicAuthors is the first version that records who has set a topic, and can erase one whose event is lost.
+	versionTopicAuthors = 10
 )
