@@ -13,6 +13,10 @@ const SOME = 20;
 const ALWAYS = { mark: SOME, users: SOME };
 const AFTER_CHANGE = { activity: SOME, history: SOME, info: SOME, members: SOME, pins: SOME, thread: SOME };
 const AFTER_WELCOME = { ...AFTER_CHANGE, hello: 1, list: SOME, notify: 2, threads: SOME, watch: SOME };
+/** A thread mark may cover a mention in the room's count. The open room's description comes with its members. */
+const AFTER_THREAD_MARK = { activity: SOME, info: 1, members: 1, thread: SOME };
+/** The steps whose event the user may read ahead, which takes a thread mark. */
+const RESPONSES = ['say', 'reply', 'react'];
 
 /** The most requests of each type that a tab may make after a step, apart from ALWAYS. */
 const BUDGETS = {
@@ -29,7 +33,7 @@ const BUDGETS = {
   changeRoom: { info: 2, members: 2, watch: 1, thread: SOME }, // info may say that a thread’s start has expired
   changeProfile: {},
   changePresence: {},
-  markThreadElsewhere: { activity: SOME, info: 1, thread: SOME }, // the mark may cover a mention in the room's count
+  markThreadElsewhere: AFTER_THREAD_MARK,
   readElsewhere: { activity: SOME, info: SOME, members: SOME, thread: SOME },
   setElsewhere: { history: SOME },
   write: { ...AFTER_CHANGE, send: 1 },
@@ -51,11 +55,13 @@ async function spend(s, name) {
   const sentBefore = s.network.sent.length;
   const marksBefore = s.network.settingsMarks;
   const activity = s.account.unreadActivity.length > 0 ? SOME : 0; // any read mark may change it
+  const mayReadAhead = RESPONSES.includes(name) && s.account.rooms.get(s.tab.c?.id)?.unread.length > 0;
   await s.run(name, STEPS[name] ?? { ...OTHERS, ...USER }[name][1]);
   await s.check();
 
   const blocks = s.network.settingsMarks - marksBefore; // such a mark doesn't say whether it is a change
   const budget = { ...ALWAYS, activity: blocks > 0 ? SOME : activity, blocks, ...BUDGETS[name] };
+  if (mayReadAhead) Object.assign(budget, AFTER_THREAD_MARK);
   const types = s.network.sent.slice(sentBefore).map(({ t }) => t);
   for (const type of new Set(types)) {
     const count = types.filter((other) => other === type).length;
