@@ -1,15 +1,20 @@
 package edge
 
 import (
+	"bytes"
 	"context"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
+	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -137,5 +142,156 @@ func TestPinnedRoomIsUnavailableOnAStandbyOutsideItsZone(t *testing.T) {
 		require.Contains(t, p.refusalOf(&wire.Send{ID: 90, Conv: room, Key: "k", Kind: event.KindMessage, Text: "hi"}), want)
 		require.Contains(t, p.refusalOf(&wire.History{ID: 91, Conv: room, Limit: 10}), want)
 		require.Contains(t, p.refusalOf(&wire.Join{ID: 92, Invitation: invitationTo(room)}), want)
+	}
+}
+
+// mentionCounter is a shard that counts the commands that contain a room's ID.
+type mentionCounter struct {
+	shard.Shard
+
+	room     event.Conv
+	mentions *atomic.Int32
+}
+
+func (s mentionCounter) count(command *logpb.Command) {
+	if encoded, _ := command.MarshalVT(); bytes.Contains(encoded, s.room[:]) {
+		s.mentions.Add(1)
+	}
+}
+
+func (s mentionCounter) Append(ctx context.Context, command *logpb.Command, onResult commitlog.ResultFunc) error {
+	s.count(command)
+	return s.Shard.Append(ctx, command, onResult)
+}
+
+func (s mentionCounter) AppendSync(ctx context.Context, command *logpb.Command) (state.Result, error) {
+	s.count(command)
+	return s.Shard.AppendSync(ctx, command)
+}
+
+// startCountingMentions starts a node, and counts the commands to its log that contain a room's ID.
+func startCountingMentions(t *testing.T, room event.Conv) (*node, *atomic.Int32) {
+	t.Helper()
+	var mentions atomic.Int32
+	return start(t, func(cfg *Config) {
+		var shards []shard.Shard
+		for _, s := range cfg.Region.Shards() {
+			shards = append(shards, shard.Shard{Client: mentionCounter{s, room, &mentions}})
+		}
+		cfg.Region = region.New("us-east", shards, nil)
+	}), &mentions
+}
+
+// The log stores a command before it refuses it. The session has no hub that would know the user's rooms.
+func TestRequestsAboutAnAbsentPinnedRoomStayOutOfTheLog(t *testing.T) {
+	t.Parallel()
+	room := event.PinnedRoom("eve", "", "eu")
+	n, mentions := startCountingMentions(t, room)
+	n.connect("ben")
+	ann := n.greet("ann", wire.Hello{RequestsOnly: true})
+	next[*wire.Welcome](ann)
+
+	message, ben := event.ID{Origin: "eu-west.1", Seq: 2}, []string{"ben"}
+	for _, f := range []wire.ClientFrame{
+		&wire.Send{ID: 9, Conv: room, Key: "k", Kind: event.KindMessage, Text: "hi"},
+		&wire.Topic{ID: 9, Conv: room, Topic: "hi"},
+		&wire.Rename{ID: 9, Conv: room, Name: "hi"},
+		&wire.Configure{ID: 9, Conv: room, Archived: new(true)},
+		&wire.DeleteRoom{ID: 9, Conv: room},
+		&wire.Add{ID: 9, Conv: room, Users: ben},
+		&wire.Remove{ID: 9, Conv: room, Users: ben},
+		&wire.Remove{ID: 9, Conv: room, Users: []string{"ann"}},
+		&wire.Role{ID: 9, Conv: room, Users: ben, Role: event.RoleOwner},
+		&wire.Ban{ID: 9, Conv: room, User: "ben"},
+		&wire.Unban{ID: 9, Conv: room, User: "ben"},
+		&wire.Block{ID: 9, Conv: room},
+		&wire.Unblock{ID: 9, Conv: room},
+		&wire.Pin{ID: 9, Conv: room, Ref: message},
+		&wire.Unpin{ID: 9, Conv: room, Ref: message},
+		&wire.Report{ID: 9, Conv: room, Ref: message, Reason: event.ReasonSpam},
+		&wire.ReportCall{ID: 9, Conv: room, Call: "c", State: wire.CallStarted},
+		&wire.UpdateThread{ID: 9, Conv: room, Root: message, Follow: new(true)},
+		&wire.AddRecords{ID: 9, Conv: room, Records: []string{"record"}},
+		&wire.RevokeBot{ID: 9, Conv: room, User: "ben:monitor"},
+		&wire.Notify{ID: 9, Conv: room, Level: wire.LevelNone},
+		&wire.Invite{ID: 9, Conv: room, Uses: 1},
+		&wire.Uninvite{ID: 9, Conv: room, Token: invitationTo(room)},
+		&wire.Join{ID: 9, Invitation: invitationTo(room)},
+		&wire.JoinRoom{ID: 9, Conv: room},
+	} {
+		assert.Contains(t, ann.refusalOf(f), "not_found: ", f.Type())
+		assert.Zero(t, mentions.Swap(0), f.Type())
+	}
+
+	ann.send(&wire.Notify{ID: 10, Conv: room, Ref: message, Saved: new(false)}) // a former member can remove a bookmark
+	answer[*wire.Notifications](ann, 10)
+}
+
+func TestReadMarkInAnAbsentPinnedRoomStaysOutOfTheLog(t *testing.T) {
+	t.Parallel()
+	absent := event.PinnedRoom("eve", "k", "eu")
+	n, mentions := startCountingMentions(t, absent)
+	n.server.region.Zones.Set(map[string][]string{"us": {"us-east"}})
+	phone, _ := n.connect("ann")
+	key := "k"
+	for event.PinnedRoom("ann", key, "us").Shard(2) != absent.Shard(2) { // a shard gets its marks in order
+		key += "k"
+	}
+	present := phone.pinned("us", key)
+	said := answer[*wire.Sent](phone, phone.say(present, "hi")).ID
+	upto := event.Cursor{}.With(said.Origin, said.Seq)
+
+	script := n.greet("ann", wire.Hello{RequestsOnly: true})
+	script.send(&wire.Mark{Conv: absent, Upto: upto})
+	script.send(&wire.Mark{Conv: present, Upto: upto})
+	require.Equal(t, present, phone.nextMark().Conv)
+	require.Zero(t, mentions.Load())
+}
+
+// stumblingShard fails the first query for the zone of a room.
+type stumblingShard struct {
+	shard.Shard
+
+	hasFailed *atomic.Bool
+}
+
+func (s stumblingShard) Query(ctx context.Context, q shard.Query) error {
+	if r := q.Request(); r.GetConversation() != nil && r.GetMember() == "" && !s.hasFailed.Swap(true) {
+		return shard.ErrUnavailable
+	}
+	return s.Shard.Query(ctx, q)
+}
+
+func TestReadMarkOutlastsAFailedLookupOfItsZone(t *testing.T) {
+	t.Parallel()
+	var hasFailed atomic.Bool
+	n := start(t, func(cfg *Config) {
+		var shards []shard.Shard
+		for _, s := range cfg.Region.Shards() {
+			shards = append(shards, shard.Shard{Client: stumblingShard{s, &hasFailed}})
+		}
+		cfg.Region = region.New("us-east", shards, nil)
+		cfg.Region.Zones.Set(map[string][]string{"us": {"us-east"}})
+	})
+	phone, _ := n.connect("ann")
+	room := phone.pinned("us", "k")
+	message := &logpb.Event{Conv: room[:], From: "ann", Key: "k", Kind: event.KindMessage, Text: "hi"}
+	said, err := n.log.Set.Of(room).Execute(t.Context(), &logpb.Command{PostEvent: message}) // without a lookup
+	require.NoError(t, err)
+	require.False(t, hasFailed.Load())
+
+	upto := event.Cursor{}.With(said.ID.Origin, said.ID.Seq)
+	n.greet("ann", wire.Hello{RequestsOnly: true}).send(&wire.Mark{Conv: room, Upto: upto})
+	require.Equal(t, upto, phone.nextMark().Upto)
+	require.True(t, hasFailed.Load())
+}
+
+// nextMark returns the next read mark, and skips frames before it.
+func (p *peer) nextMark() *wire.MarkNotice {
+	p.t.Helper()
+	for {
+		if mark, isMark := p.read().(*wire.MarkNotice); isMark {
+			return mark
+		}
 	}
 }

@@ -200,7 +200,7 @@ func (s *Session) answer(ctx context.Context, r *frameType, f wire.ClientFrame, 
 	if err := t.wait(ctx); err != nil {
 		return s.failure(f.RequestID(), q, err)
 	}
-	if refused := refusePinned(ctx, s, f.RequestID(), q); refused != nil {
+	if refused := refusePinned(ctx, s, r, f.RequestID(), q); refused != nil {
 		return refused
 	}
 

@@ -53,6 +53,8 @@ type frameType struct {
 	convField []int // the index of the frame's field Conv, or nil
 	// checksMembership means that the frame is a read, whose response is only for members: see respond.
 	checksMembership bool
+	// worksWithoutReplica means that the frame may name a pinned room that this region lacks: see refusePinned.
+	worksWithoutReplica bool
 
 	handle handler[wire.ClientFrame]
 	// extraCost returns what a frame costs beyond Policy.Cost. It may be nil.
@@ -156,6 +158,13 @@ func (b builder[F]) load(load func(*Session, F) (policy.Priority, event.Conv)) b
 // withoutMembershipCheck declares a parallel frame whose response reveals nothing that is only for members.
 func (b builder[F]) withoutMembershipCheck() builder[F] {
 	b.frameType.checksMembership = false
+	return b
+}
+
+// withoutReplica declares a frame that can succeed in a region that lacks its room. The handler then decides what the
+// log may store about a pinned room.
+func (b builder[F]) withoutReplica() builder[F] {
+	b.frameType.worksWithoutReplica = true
 	return b
 }
 

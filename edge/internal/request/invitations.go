@@ -23,8 +23,10 @@ var invitationFrames = []declaration{
 	declare(invite, serial, changePolicy.Costing(5).NotRepeated()).route("POST /v1/conversations/{conv}/invitations"),
 	declare(listInvitations, parallel, readPolicy.For(policy.UnlimitedBots)).
 		route("GET /v1/conversations/{conv}/invitations"),
-	declare(uninvite, serial, changePolicy).route("DELETE /v1/conversations/{conv}/invitations/{token}"),
-	declare(join, serial, roomEventPolicy).load(joinLoad).route("POST /v1/invitations/{invitation}"),
+	declare(uninvite, serial, changePolicy).
+		withoutReplica().
+		route("DELETE /v1/conversations/{conv}/invitations/{token}"),
+	declare(join, serial, roomEventPolicy).load(joinLoad).withoutReplica().route("POST /v1/invitations/{invitation}"),
 }
 
 // joinLoad counts a join toward the room of its invitation.

@@ -17,7 +17,9 @@ import (
 )
 
 var notificationFrames = []declaration{
-	declare(changeSettings, serial, changePolicy.Costing(5).WithParticipants()).route("PATCH /v1/notifications"),
+	declare(changeSettings, serial, changePolicy.Costing(5).WithParticipants()).
+		withoutReplica().
+		route("PATCH /v1/notifications"),
 	declare(addPushSubscription, serial, changePolicy.Costing(5).WithParticipants()).
 		route("POST /v1/notifications/subscriptions"),
 	declare(removePushSubscription, serial, changePolicy.Costing(5).WithParticipants()).

@@ -158,7 +158,7 @@ func (w *MarkWriter) writeMarks(marks map[readMarkKey]readMark) {
 	var writing sync.WaitGroup
 	for _, shardKeys := range keysByShard {
 		writing.Go(func() {
-			for keys := range slices.Chunk(shardKeys, maxMarksPerCommand) {
+			for keys := range slices.Chunk(w.withoutAbsentRooms(shardKeys, marks), maxMarksPerCommand) {
 				done := w.appendMarks(keys, marks)
 				writing.Go(func() {
 					select {
@@ -172,6 +172,32 @@ func (w *MarkWriter) writeMarks(marks map[readMarkKey]readMark) {
 	writing.Wait()
 }
 
+// withoutAbsentRooms removes the keys of pinned rooms that this region lacks, whose members the log must not store. If
+// the lookup of a room fails, its marks wait for the next write.
+func (w *MarkWriter) withoutAbsentRooms(keys []readMarkKey, marks map[readMarkKey]readMark) []readMarkKey {
+	ctx, cancel := context.WithTimeout(context.Background(), zoneTimeout)
+	defer cancel()
+
+	return slices.DeleteFunc(keys, func(key readMarkKey) bool {
+		if marks[key].isInRoom {
+			return false
+		}
+		isAbsent, err := w.region.Zones.IsAbsent(ctx, key.conv)
+		if err != nil {
+			w.log.Debug("cannot look up the room of a read mark: retrying", "conversation", key.conv, "err", err)
+			w.addAgain(key, marks[key])
+		}
+		return isAbsent || err != nil
+	})
+}
+
+// addAgain adds a mark that could not be written, as long as its session exists.
+func (w *MarkWriter) addAgain(key readMarkKey, m readMark) {
+	if m.session.Err() == nil {
+		w.add(key, m)
+	}
+}
+
 // appendMarks writes read marks of one shard as one command. The channel is closed when the command has a result.
 func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readMark) <-chan struct{} {
 	done := make(chan struct{})
@@ -182,13 +208,10 @@ func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readM
 		cmd = &logpb.Command{ReadMark: cmd.GetReadMarks()[0]}
 	}
 
-	// Marks that cannot be written are added again as long as their session exists.
 	retryLater := func(err error) {
 		w.log.Info("cannot write read marks: retrying", "marks", len(keys), "err", err)
 		for _, key := range keys {
-			if m := marks[key]; m.session.Err() == nil {
-				w.add(key, m)
-			}
+			w.addAgain(key, marks[key])
 		}
 	}
 

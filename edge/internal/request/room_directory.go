@@ -14,7 +14,7 @@ var roomDirectoryFrames = []declaration{
 	declare(listRooms, parallel, readPolicy.Costing(searchCost).For(policy.UnlimitedBots)).
 		withoutMembershipCheck().
 		route("GET /v1/rooms"),
-	declare(joinRoom, serial, roomEventPolicy.Costing(2)).route("POST /v1/rooms/{conv}/join"),
+	declare(joinRoom, serial, roomEventPolicy.Costing(2)).withoutReplica().route("POST /v1/rooms/{conv}/join"),
 }
 
 // listRooms returns a page of the public rooms of all regions.

@@ -17,7 +17,10 @@ const zoneTimeout = 5 * time.Second
 
 // refusePinned returns the response to a request about a pinned room that this region cannot serve now, or nil. A
 // standby outside the zone does not have the room. A region that no longer holds the zone serves the room read-only.
-func refusePinned(ctx context.Context, s *Session, id uint64, q request) *wire.Error {
+//
+// A request about a room that this region lacks must not reach the log, which would store its text and usernames before
+// it refuses it.
+func refusePinned(ctx context.Context, s *Session, r *frameType, id uint64, q request) *wire.Error {
 	if !q.room.IsPinned() || id == 0 {
 		return nil
 	}
@@ -36,7 +39,7 @@ func refusePinned(ctx context.Context, s *Session, id uint64, q request) *wire.E
 		if onStandby {
 			return unavailableIn(id, q.conv, sentence.ZoneHomeDown)
 		}
-		if q.name == wire.TypeSend || q.name == wire.TypeTopic { // the log would store the text before it refuses it
+		if !r.worksWithoutReplica {
 			return s.errorFrame(id, q.conv, state.NotMember(q.room))
 		}
 	case q.Access != policy.Readers && q.name != wire.TypeRemove && !s.Region.Zones.Holds(zone):

@@ -115,14 +115,18 @@ func mayBeIn(region string) error {
 
 // changeOwnInvitation changes an invitation that this region stores, or passes the change to the region that has it
 // now.
-func (in *Invitations) changeOwnInvitation(
-	ctx context.Context, id invitationID, x *logpb.InvitationChange,
-) (err error) {
-	sh := in.shards.Of(id.conv)
-	if x.GetWithdrawnBy() != "" { // the log accepts the withdrawal of an invitation that it does not have
+func (in *Invitations) changeOwnInvitation(ctx context.Context, id invitationID, x *logpb.InvitationChange) error {
+	isAbsent, err := in.zones.IsAbsent(ctx, id.conv)
+	if err != nil {
+		return err
+	}
+	if isAbsent || x.GetWithdrawnBy() != "" { // the log accepts the withdrawal of an invitation that it does not have
 		if isPassed, err := in.passInvitationChange(ctx, id, x); isPassed || err != nil {
 			return err
 		}
+	}
+	if isAbsent {
+		return &state.Refusal{Code: state.NotFound, Message: sentence.InviteInvalid}
 	}
 
 	if x.GetJoins() != nil {
@@ -134,6 +138,7 @@ func (in *Invitations) changeOwnInvitation(
 		}
 	}
 
+	sh := in.shards.Of(id.conv)
 	if x.GetJoins() != nil && x.GetStep() == logpb.InvitationChange_WHOLE {
 		err = in.joins.join(ctx, sh, id, x.GetJoins())
 	} else {

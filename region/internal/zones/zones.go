@@ -129,6 +129,13 @@ func (z *Zones) ZoneOf(ctx context.Context, conv event.Conv) (*logpb.Zone, error
 	return v.Zone, nil
 }
 
+// IsAbsent reports whether a conversation is a pinned room that this region does not have. A request about such a
+// room must not reach the log, which stores a command before it refuses it.
+func (z *Zones) IsAbsent(ctx context.Context, conv event.Conv) (bool, error) {
+	zone, err := z.ZoneOf(ctx, conv)
+	return err == nil && zone != nil && zone.GetName() == "", err
+}
+
 // MayHold reports whether a region may store the rooms of a zone. It uses what this node knows, and waits for nothing.
 // A listed region that has not answered yet may store them: if it turns out not to hold the zone, it gets nothing.
 func (z *Zones) MayHold(region string, zone *logpb.Zone) bool {
