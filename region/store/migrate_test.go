@@ -34,6 +34,7 @@ var releasedMigrations = map[string]string{
 	"postgres/00029_tenure.sql":                   "cdaec4d2ccff17b1",
 	"postgres/00030_tenures.sql":                  "7af74b3bb62169dc",
 	"postgres/00031_missing.sql":                  "7b1391ef36e6609f",
+	"postgres/00032_claims.sql":                   "d2a40487bf37868d",
 	"cockroach/00001_history.sql":                 "2770b9f732e4b1e7",
 	"cockroach/00002_users.sql":                   "0496f1d33441915a",
 	"cockroach/00020_speed.sql":                   "d07a15d23d98a29d",
@@ -59,6 +60,7 @@ var releasedMigrations = map[string]string{
 	"cockroach/00044_older_requested.sql":         "9264b48dbb7a4ea8",
 	"cockroach/00045_older_missing.sql":           "5c43313bdc5e00c7",
 	"cockroach/00046_older_accepted.sql":          "4b76a61f742bcc63",
+	"cockroach/00047_claims.sql":                  "96a5839b3c862c5a",
 }
 
 // Released migrations stay unchanged. In all others each statement makes one change of the schema, outside a

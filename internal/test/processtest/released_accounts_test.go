@@ -122,3 +122,16 @@ func (w *releasedWorld) requireKeysWork() {
 		require.Empty(t, skipped)
 	}
 }
+
+// usePersonWithColon signs in a person whose name looks like that of one of dora's bots.
+func (w *releasedWorld) usePersonWithColon() {
+	w.connect(0, "dora:guest").Close()
+	w.requireNoBotsBesidePerson()
+}
+
+// requireNoBotsBesidePerson checks that the name still belongs to a person, although that person doesn't sign in again.
+func (w *releasedWorld) requireNoBotsBesidePerson() {
+	status, answer := w.request(w.tokenOf("dora"), http.MethodPost, "/v1/bots", `{"name":"helper"}`)
+	require.Equal(w.t, http.StatusForbidden, status, "%s", answer)
+	require.Contains(w.t, string(answer), "other people's usernames start with")
+}

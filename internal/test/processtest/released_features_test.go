@@ -48,6 +48,8 @@ var releasedFeatures = []releasedFeature{
 	{since: 6, use: (*releasedWorld).useGroup, check: (*releasedWorld).requireSameGroup},
 	{since: 7, use: (*releasedWorld).useParticipant},
 	{since: 8, use: (*releasedWorld).useCurrentState, describe: (*releasedWorld).describeCurrentState},
+	{since: 10, use: (*releasedWorld).usePersonWithColon, check: (*releasedWorld).requireNoBotsBesidePerson},
+	{since: 10, use: (*releasedWorld).useDrain},
 }
 
 // releasedWorld is three regions that write or serve the data of a release.

@@ -72,6 +72,11 @@ var releasedVersions = []additions{
 	7: {effects: 14},
 	8: {effects: 17, records: []string{"_duplicates"}},
 	9: {effects: 6, commands: []string{"record_region"}, records: []string{"_regions"}},
+	10: {
+		effects:  15,
+		commands: []string{"list_node", "set_drain", "update_grace", "use_partition"},
+		records:  []string{"_nodes"},
+	},
 }
 
 func TestReleasedVersionsGainNothing(t *testing.T) {

@@ -302,7 +302,7 @@ const (
 	VersionRestoredLeaves = 9
 )
 
-// Version 10.
+// Version 10 is released.
 const (
 	// VersionPeople is the first version that records which names with a colon belong to people: see account_people.go.
 	VersionPeople = 10
