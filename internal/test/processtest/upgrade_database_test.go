@@ -152,6 +152,8 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 		return ""
 	})
 
+	claims := history(t, old.database, "SELECT id FROM claims") // a release has one from entry version 10 on
+
 	fresh := &storedRegion{serveProcesses: newProcesses(t), database: old.database, room: old.room, texts: old.texts}
 	fresh.restart(build(t))
 	if formerEntries == "2" { // the first release gives no sign while it is idle
@@ -159,7 +161,7 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 	} else {
 		fresh.awaitStatus("a running region writes there")
 	}
-	require.Empty(t, history(t, old.database, "SELECT id FROM claims"))
+	require.Equal(t, claims, history(t, old.database, "SELECT id FROM claims"))
 
 	old.nodes[0].end(os.Interrupt)
 	if len(history(t, old.database, "SELECT shard::text FROM records")) == 0 {
