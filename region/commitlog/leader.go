@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -46,6 +47,19 @@ type Leader struct {
 	transfersEnded uint64 // Shard.transfersEnded before the Leader began
 	proposals      proposals
 }
+
+// leaderCell holds a shard's latest Leader. It is not an atomic.Pointer, because every package that can reach a Shard
+// would then compile two wrappers for each of the hundreds of methods that Leader embeds.
+type leaderCell struct{ value atomic.Value }
+
+// Load returns nil unless this voter leads or has led.
+func (c *leaderCell) Load() *Leader {
+	l, _ := c.value.Load().(*Leader)
+	return l
+}
+
+// Store replaces the Leader.
+func (c *leaderCell) Store(l *Leader) { c.value.Store(l) }
 
 // LeaderView is the read-only part of a Leader: nothing that it exposes can change the shard.
 type LeaderView struct {
