@@ -144,7 +144,8 @@ func eachServerNode(t *testing.T, visit func(at token.Position, node ast.Node) b
 	walk := func(name string, _ fs.DirEntry, err error) error {
 		isUntranslated := func(dir string) bool { return isWithin(filepath.ToSlash(name), "../"+dir) }
 		isSource := strings.HasSuffix(name, ".go") && !strings.HasSuffix(name, "_test.go")
-		if err != nil || !isSource || slices.ContainsFunc(untranslatedSources, isUntranslated) {
+		isProtobuf := strings.HasSuffix(name, ".pb.go") // its descriptor is a concatenation of thousands of lines
+		if err != nil || !isSource || isProtobuf || slices.ContainsFunc(untranslatedSources, isUntranslated) {
 			return err
 		}
 
