@@ -116,7 +116,7 @@ func (s *testRegion) written(st *Store) {
 		require.NoError(s.t, err)
 		bootstrap, err := shard.Bootstrap(s.t.Context())
 		require.NoError(s.t, err)
-		for deadline := time.Now().Add(5 * time.Minute); ; {
+		for deadline := time.Now().Add(5 * time.Minute); ; <-time.After(2 * time.Millisecond) {
 			at, err := st.position(s.t.Context(), i)
 			if err == nil && at.row >= end && (end == 0 || at.origin == bootstrap.GetOrigin()) {
 				break
