@@ -14,6 +14,12 @@
 //		ben.WaitFor(room, "hello")
 //	})
 //
+// # Waiting
+//
+// Wait for the effect that the next step needs, not for a sign that usually comes with it. Poll backs off to a second,
+// so it tends to return long after its check has begun to pass, and hides the difference. With WORLD_EAGER=1, it checks
+// every few milliseconds instead. make check-eager runs all scenarios that way.
+//
 // # Left to others
 //
 // Node.Crash ends a node's connections without notice, but then closes its files in order. Kills, full disks and
