@@ -146,9 +146,28 @@ func (u *User) ReadAll(ctx context.Context, conv event.Conv) (all []*event.Event
 }
 
 // Messages returns the texts of a conversation's messages, oldest first.
-func (u *User) Messages(conv event.Conv) (texts []string) {
+func (u *User) Messages(conv event.Conv) []string {
 	u.world.t.Helper()
-	for _, e := range do(u, func(ctx context.Context) ([]*event.Event, error) { return u.ReadAll(ctx, conv) }) {
+	return messagesIn(do(u, func(ctx context.Context) ([]*event.Event, error) { return u.ReadAll(ctx, conv) }))
+}
+
+// WaitForMessages waits until the user's region has a conversation, and Messages would return the texts.
+func (u *User) WaitForMessages(conv event.Conv, want ...string) {
+	u.world.t.Helper()
+	u.world.WaitUntil(fmt.Sprintf("%s reads %q", u.Name, want), func(ctx context.Context) error {
+		all, err := u.ReadAll(ctx, conv)
+		if err != nil {
+			return err
+		}
+		if texts := messagesIn(all); !slices.Equal(texts, want) {
+			return fmt.Errorf("the messages are %q", texts)
+		}
+		return nil
+	})
+}
+
+func messagesIn(events []*event.Event) (texts []string) {
+	for _, e := range events {
 		if e.Kind == event.KindMessage {
 			texts = append(texts, e.Text)
 		}
