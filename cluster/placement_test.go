@@ -77,7 +77,7 @@ func newPlacedNodes(t *testing.T, voters ...string) *placedNodes {
 			}
 			return 1
 		}
-		if testing.Verbose() {
+		if os.Getenv("WORLD_LOG") != "" {
 			cfg.Logger = slog.New(slog.NewTextHandler(os.Stderr, nil)).With("test", t.Name(), "node", cfg.Node)
 		}
 	}

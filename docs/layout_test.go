@@ -40,8 +40,8 @@ var layers = [][]string{
 	{"internal/test/programtest", "internal/text", "internal/util", "region/event"},
 }
 
-// withoutInlining is the flag of make test, so that go list reuses its build.
-const withoutInlining = "-gcflags=" + module + "...=-l"
+// withoutInlining is the flag of QUICK_BUILD in the Makefile, so that go list reuses that build.
+const withoutInlining = "-gcflags=" + module + "...=-l -dwarf=false"
 
 // goPackage is a package of this module, with paths relative to the module's root.
 type goPackage struct {

@@ -33,7 +33,7 @@
 //
 // These select tests, install what they need, and check the code:
 //
-//	slowtest      marks the tests that make test leaves out
+//	slowtest      marks the tests that make test-all leaves out
 //	programtest   lists the programs that tests need
 //	suite         the command behind the Makefile's targets
 //	linecheck     checks that each line does one thing, for make lint

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/test/programtest"
 	"github.com/parley-chat/parley/internal/test/releasetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
@@ -37,7 +38,12 @@ func todaysCode(t *testing.T) applier {
 
 func TestOldEntriesGiveTheOldState(t *testing.T) {
 	recorded := readLogs(t)
-	for _, r := range releasetest.All(t) {
+	releases := releasetest.All(t)
+	if programtest.IsQuick() {
+		releases = releases[len(releases)-1:]
+	}
+
+	for _, r := range releases {
 		t.Run(r.Commit, func(t *testing.T) {
 			t.Parallel()
 			want, err := os.ReadFile(hashesFile(r))

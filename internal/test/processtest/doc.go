@@ -2,7 +2,7 @@
 // data of released versions, the manual's runbooks, and other people's servers. It has only tests.
 //
 // The tests build the program instead of importing it, so the cache of go test misses changes to its commands. Run them
-// with -count=1, as make test does. Tests of flags and output that need no node belong in cmd/parley.
+// with -count=1, as make test-all does. Tests of flags and output that need no node belong in cmd/parley.
 //
 // One harness, in process_test.go, starts a process, collects its log, waits until it is ready, and stops it. Fixtures
 // decide what to run. Most tests need one of these:

@@ -2,7 +2,6 @@ package programtest
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -12,7 +11,17 @@ import (
 	"testing"
 )
 
-// Need skips a test unless all the named [Programs] are installed.
+const (
+	// QuickVariable is the environment variable that make test sets: see [IsQuick].
+	QuickVariable = "QUICK_TESTS"
+	// MissingAttribute is the key of a test's attribute whose value names a program that the test lacks.
+	MissingAttribute = "missing-program"
+)
+
+// IsQuick reports whether the tests run for make test, which leaves those that need more than Go to make test-all.
+func IsQuick() bool { return os.Getenv(QuickVariable) != "" }
+
+// Need skips a test unless all the named [Programs] are installed. In make test, it skips the test even if they are.
 func Need(t testing.TB, names ...string) {
 	t.Helper()
 	var missing []string
@@ -21,14 +30,16 @@ func Need(t testing.TB, names ...string) {
 		if !ok {
 			t.Fatalf("program %q: add it to programtest.Programs", name)
 		}
+		if IsQuick() && !p.IsPlatform {
+			t.Skip("needs", name+": run make test-all")
+			return
+		}
 		if p.Find() != "" {
 			continue
 		}
 
 		missing = append(missing, fmt.Sprintf("%s (%s)", p, p.InstallHint()))
-		if err := recordSkip(name, t.Name()); err != nil {
-			t.Fatal(err)
-		}
+		t.Attr(MissingAttribute, name)
 	}
 
 	switch {
@@ -55,20 +66,6 @@ func Named(name string) (Program, bool) {
 		return Program{}, false
 	}
 	return Programs[i], true
-}
-
-// recordSkip appends a line to the file in SKIPPED_TESTS. It takes a single write, because packages share the file.
-func recordSkip(program, test string) error {
-	name := os.Getenv("SKIPPED_TESTS")
-	if name == "" {
-		return nil
-	}
-	file, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
-	if err != nil {
-		return err
-	}
-	_, err = fmt.Fprintln(file, program, test)
-	return errors.Join(err, file.Close())
 }
 
 // String returns the program's name, with its version if that matters.

@@ -17,29 +17,40 @@ type outcome struct {
 	text string
 }
 
-func (o *outcome) Skip(args ...any)  { o.text = "skip: " + fmt.Sprintln(args...) }
-func (o *outcome) Fatal(args ...any) { o.text = "fail: " + fmt.Sprintln(args...) }
+func (o *outcome) Skip(args ...any)       { o.text += "skip: " + fmt.Sprintln(args...) }
+func (o *outcome) Fatal(args ...any)      { o.text += "fail: " + fmt.Sprintln(args...) }
+func (o *outcome) Attr(key, value string) { o.text += fmt.Sprintln(key, value) }
+
+// need returns what Need does for a program.
+func need(t *testing.T, name string) string {
+	o := &outcome{TB: t}
+	Need(o, name)
+	return o.text
+}
 
 func TestMissingProgramSkipsATestAndFailsItInTheGate(t *testing.T) {
 	dir := t.TempDir()
-	skipped := filepath.Join(dir, "skipped")
 	t.Setenv("PATH", dir)
-	t.Setenv("SKIPPED_TESTS", skipped)
-	need := func(required string) string {
-		t.Setenv("REQUIRE_PROGRAMS", required)
-		o := &outcome{TB: t}
-		Need(o, "jq")
-		return o.text
-	}
+	t.Setenv(QuickVariable, "")
 
-	require.Equal(t, "skip: needs jq (on Debian: sudo apt-get install jq)\n", need(""))
-	recorded, err := os.ReadFile(skipped)
-	require.NoError(t, err)
-	require.Equal(t, "jq "+t.Name()+"\n", string(recorded))
-	require.Equal(t, "fail: needs jq (on Debian: sudo apt-get install jq)\n", need("1"))
+	t.Setenv("REQUIRE_PROGRAMS", "")
+	require.Equal(t, "missing-program jq\nskip: needs jq (on Debian: sudo apt-get install jq)\n", need(t, "jq"))
+	t.Setenv("REQUIRE_PROGRAMS", "1")
+	require.Equal(t, "missing-program jq\nfail: needs jq (on Debian: sudo apt-get install jq)\n", need(t, "jq"))
 
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "jq"), nil, 0o700))
-	require.Empty(t, need("1"))
+	require.Empty(t, need(t, "jq"))
+}
+
+func TestMakeTestSkipsEvenInstalledProgramsButNotThePlatform(t *testing.T) {
+	Need(t, "Linux")
+	dir := t.TempDir()
+	t.Setenv("PATH", dir)
+	t.Setenv(QuickVariable, "1")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "jq"), nil, 0o700))
+
+	require.Equal(t, "skip: needs jq: run make test-all\n", need(t, "jq"))
+	require.Empty(t, need(t, "Linux"))
 }
 
 func TestProgramThatFailsItsProbeIsMissing(t *testing.T) {

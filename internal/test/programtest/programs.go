@@ -18,8 +18,10 @@ type Program struct {
 	DebianSince int
 	// Hint replaces the usual advice on how to install the program.
 	Hint string
+	// IsPlatform means that it is the operating system, whose tests make test runs too.
+	IsPlatform bool
 
-	// Only names the make targets that need the program, separated by spaces. It is empty if make test needs it.
+	// Only names the make targets that need the program, separated by spaces. It is empty if make test-all needs it.
 	Only string
 }
 
@@ -34,7 +36,12 @@ const (
 
 // Programs is the only list of what tests, the gate and the slow tests need.
 var Programs = []Program{
-	{Name: "Linux", Glob: "/proc/self/stat", Hint: "for /proc, GNU tools, or loopback addresses such as 127.0.0.2"},
+	{
+		Name:       "Linux",
+		Glob:       "/proc/self/stat",
+		Hint:       "for /proc, GNU tools, or loopback addresses such as 127.0.0.2",
+		IsPlatform: true,
+	},
 
 	{Name: "bash", Debian: "bash"},
 	{Name: "chromium", Debian: "chromium"},

@@ -3,9 +3,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"maps"
 	"os"
 	"os/exec"
 	"slices"
@@ -18,8 +15,8 @@ import (
 // condaPrefix is where programs from conda-forge go. The Makefile puts its bin directory in PATH.
 const condaPrefix = ".tools/conda"
 
-// install installs what it can of the programs for a target and for make test. It fails only if the target can't do
-// without one that is still missing. Each of the other programs is checked by the tests that need it.
+// install installs what it can of the programs for a target and for make test-all. It fails only if the target can't
+// do without one that is still missing. Each of the other programs is checked by the tests that need it.
 func install(target string) error {
 	wanted := slices.DeleteFunc(slices.Clone(programtest.Programs), func(p programtest.Program) bool {
 		return (p.Only != "" && !isRequired(p, target)) || p.Find() != ""
@@ -117,28 +114,4 @@ func installConda(programs []programtest.Program) error {
 	}
 	args := []string{verb, "--yes", "--quiet", "--prefix", "./" + condaPrefix, "--channel", "conda-forge"}
 	return command("micromamba", append(args, packages...)...).Run()
-}
-
-// printSkipped lists the skips that programtest.Need recorded in a file, by missing program.
-func printSkipped(w io.Writer, file string) error {
-	text, err := os.ReadFile(file)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-
-	skipped := map[string][]string{}
-	for line := range strings.Lines(string(text)) {
-		program, test, _ := strings.Cut(strings.TrimSpace(line), " ")
-		test, _, _ = strings.Cut(test, "/")
-		skipped[program] = append(skipped[program], test)
-	}
-
-	var report strings.Builder
-	for _, name := range slices.Sorted(maps.Keys(skipped)) {
-		p, _ := programtest.Named(name)
-		tests := slices.Compact(slices.Sorted(slices.Values(skipped[name])))
-		fmt.Fprintf(&report, "\nSkipped without %s (%s):\n  %s\n", p, p.InstallHint(), strings.Join(tests, "\n  "))
-	}
-	_, err = io.WriteString(w, report.String())
-	return err
 }

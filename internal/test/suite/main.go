@@ -9,10 +9,14 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
-		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+	err := run(os.Args[1:])
+	if err == nil {
+		return
 	}
+	if !errors.Is(err, errReported) {
+		fmt.Fprintln(os.Stderr, err)
+	}
+	os.Exit(1)
 }
 
 func run(args []string) error {
@@ -20,8 +24,10 @@ func run(args []string) error {
 		switch args[0] {
 		case "install":
 			return install(args[1])
-		case "skipped":
-			return printSkipped(os.Stdout, args[1])
+		case "test":
+			return runTests(scope(args[1]), args[2:])
+		case "spread":
+			return spread(os.Stdout, args[1], args[2:])
 		case "slow":
 			return runSlowTests(args[1], args[2:])
 		case "all":
@@ -32,7 +38,7 @@ func run(args []string) error {
 			return all.start(args[1:])
 		}
 	}
-	return errors.New("want install, skipped, slow or all, and its arguments: see go doc ./internal/test/suite")
+	return errors.New("want install, test, spread, slow or all, and its arguments: see go doc ./internal/test/suite")
 }
 
 // command returns a command that writes to this program's output. Ctrl-C ends both, as they share a process group.

@@ -171,24 +171,6 @@ func TestCheckAllKeepsTheResultsOfOtherChecks(t *testing.T) {
 	require.Equal(t, []string{"check-b"}, made)
 }
 
-func TestSkipsAreListedByProgramWithHowToInstallIt(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "skipped")
-	var out strings.Builder
-	require.NoError(t, printSkipped(&out, file))
-	require.Empty(t, out.String())
-
-	require.NoError(t, os.WriteFile(file, []byte("node TestB/x\ninitdb TestC\nnode TestA\nnode TestB/y\n"), 0o600))
-	require.NoError(t, printSkipped(&out, file))
-	require.Equal(t, `
-Skipped without initdb (on Debian: sudo apt-get install postgresql):
-  TestC
-
-Skipped without node 20 or later (from https://nodejs.org; on Debian 13 or later: sudo apt-get install nodejs npm):
-  TestA
-  TestB
-`, out.String())
-}
-
 func TestDebianPackageThatIsTooOldIsNotInstalled(t *testing.T) {
 	node, _ := programtest.Named("node")
 	jq, _ := programtest.Named("jq")
@@ -202,9 +184,9 @@ func TestDebianPackageThatIsTooOldIsNotInstalled(t *testing.T) {
 	}
 }
 
-func TestOnlyMakeTestDoesWithoutItsPrograms(t *testing.T) {
+func TestOnlyMakeTestAllDoesWithoutItsPrograms(t *testing.T) {
 	common, special := programtest.Program{}, programtest.Program{Only: "check-a check-b"}
-	assert.False(t, isRequired(common, "test"))
+	assert.False(t, isRequired(common, "test-all"))
 	assert.True(t, isRequired(common, "gate"))
 	assert.True(t, isRequired(special, "check-b"))
 	assert.False(t, isRequired(special, "gate"))
