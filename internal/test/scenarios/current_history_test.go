@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -123,27 +122,5 @@ func TestPagesByMessagesKeepTheirByteLimit(t *testing.T) {
 			f.Before, more = page.Events[0].ID(), page.More
 		}
 		require.Equal(t, "ann 0 + 1 + 2 + 3 + 4 +", strings.ReplaceAll(strings.Join(texts, " "), escaped, "+"))
-	})
-}
-
-func TestPagesAreRawWhileARegionThatServesThemIsNotFinalized(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"aa": state.VersionCurrentState - 1}
-	run(t, withPartialReplicas(cfg), func(t *testing.T, w *world) {
-		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
-		room := ann.CreateRoom("tea")
-		w.aa.postMany(room, 2, event.Event{Kind: event.KindEdit, Ref: ann.Say(room, "first"), Text: "draft"})
-		require.NoError(t, ann.Add(t.Context(), room, "ben"))
-		w.WaitUntil("ben has the room", func(ctx context.Context) error {
-			_, err := ben.Info(ctx, room)
-			return err
-		})
-		w.Eventually("bb knows aa's version", func() bool { return w.bb.Peers.Info("aa").Version > 0 })
-
-		for _, u := range []*worldtest.User{ann, ben} {
-			page := currentPage(t, u, wire.History{Conv: room, Limit: 50})
-			require.False(t, page.Current)
-			require.Len(t, page.Events, 5)
-		}
 	})
 }

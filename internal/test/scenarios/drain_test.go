@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // drain runs parley admin drain in this region.
@@ -382,15 +381,13 @@ func TestDrainDoesNotPassToANewRegionWithTheName(t *testing.T) {
 }
 
 func TestDrainRefusesBadRequests(t *testing.T) {
-	run(t, worldtest.Config{EntryVersions: map[string]uint32{"cc": state.VersionDrains - 1}}, func(t *testing.T, w *world) {
+	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
 		w.waitUntilListed("aa")
-		w.Eventually("aa knows the version of cc", func() bool { return w.aa.Peers.Info("cc").Version != 0 })
 		for want, request := range map[string]admin.DrainRequest{
 			`region: "zz": want one of bb, cc, aa`: {Region: "zz"},
 			"reason: want one line":                {Region: "aa", Reason: "a\x1b[2Jb"},
 			"at most 200 characters":               {Region: "aa", Reason: strings.Repeat("é", 201)},
 			"dns_wait_seconds: -1":                 {Region: "aa", DNSWaitSeconds: -1},
-			"draining a region":                    {Region: "aa"},
 		} {
 			require.ErrorContains(t, w.aa.nodes.Admin().Drain(w.ctx, request), want)
 		}

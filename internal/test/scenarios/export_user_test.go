@@ -128,7 +128,6 @@ func TestExportHasTheLastSeenTimeOfEachRegion(t *testing.T) {
 	})
 }
 
-// A region of an earlier release fails in the same place: it lists its replicas, but doesn't know the later calls.
 func TestExportContinuesWithoutARegionThatFailsAfterThePlan(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
 		var want []string

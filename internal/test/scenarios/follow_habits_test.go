@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/follow"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -230,19 +229,5 @@ func TestOperatorLearnsWhyAUserStays(t *testing.T) {
 		require.WithinDuration(t, time.Now(), v.Visits[0].Day, 2*followDay)
 		_, err = api.Visits(w.ctx, "nobody")
 		require.ErrorContains(t, err, "not registered")
-	})
-}
-
-func TestHomesFollowUsersToARegionWhoseUpgradeIsNotFinalized(t *testing.T) {
-	cfg := withShortDays(twoRegions, false)
-	cfg.EntryVersions = map[string]uint32{"bb": state.VersionTrails - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
-		passDays(2)
-		w.bb.travel(w.aa.user("ann"))
-		w.aa.follow("ann", "bb")
-		u, err := w.bb.UserShard("ann").UserHome(w.ctx, "ann")
-		require.NoError(t, err)
-		require.Equal(t, "bb", u.GetHome())
-		require.Nil(t, u.GetTrail(), "no erasure would remove it from there")
 	})
 }

@@ -5,9 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -61,29 +59,6 @@ func TestGroupNotifiesByDefaultAndIsReachedByAnErasure(t *testing.T) {
 		w.Eventually("all regions have the deletion", func() bool {
 			return !w.aa.showsSecret(group) && !w.bb.showsSecret(group) && !w.cc.showsSecret(group)
 		})
-	})
-}
-
-// Clients can't create a group while a region is at version 5, but such a region may join later.
-func TestRegionOfVersion5KeepsTheMembersOfAGroupFixed(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": 5}
-	run(t, cfg, func(t *testing.T, w *world) {
-		ann, ben := w.aa.user("ann"), w.bb.user("ben")
-		w.bb.user("bob")
-		id := event.Group("ann", "ben", "bob")
-		members := []*logpb.Member{{User: "ann", Home: "aa"}, {User: "ben", Home: "bb"}, {User: "bob", Home: "bb"}}
-		w.aa.execute(&room{id: id}, &logpb.Command{CreateConversation: &logpb.ConversationChange{
-			Conv: id[:], By: "ann", Kind: event.ConvDM, Members: members,
-		}})
-		ann.Say(id, "hello")
-		ben.WaitFor(id, "hello")
-		require.ErrorContains(t, ben.Remove(w.ctx, id, "bob"), wire.CodeForbidden)
-		require.ErrorContains(t, ben.Rename(w.ctx, id, "ours"), wire.CodeForbidden)
-		require.ErrorContains(t, ben.Block(w.ctx, id), wire.CodeForbidden)
-		ben.Say(id, "welcome")
-		ann.WaitFor(id, "welcome")
-		require.Len(t, w.bb.view(id).DirectMembers, 3)
 	})
 }
 

@@ -99,17 +99,3 @@ func TestUnseenMessagesBringAHiddenGroupBack(t *testing.T) {
 		require.True(t, isListedIn(w.bb), "at the standby")
 	})
 }
-
-func TestGroupsWaitForEveryRegionsUpgrade(t *testing.T) {
-	cfg := worldtest.Config{EntryVersions: map[string]uint32{"bb": 5}}
-	worldtest.Run(t, cfg, func(t *testing.T, w *worldtest.World) {
-		ann, ben := w.Region("aa").SignIn("ann"), w.Region("bb").SignIn("ben")
-		cid := w.Region("cc").SignIn("cid")
-		w.WaitLinked()
-		ann.CreateRoom("tea", ben, cid)
-		for _, u := range []*worldtest.User{ann, ben} {
-			_, err := u.Create(t.Context(), groupWith("ann", "ben", "cid"))
-			require.ErrorContains(t, err, wire.CodeUnsupported)
-		}
-	})
-}

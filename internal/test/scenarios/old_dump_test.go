@@ -24,7 +24,6 @@ import (
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )
@@ -302,9 +301,12 @@ func TestMoveSaysWhyItsBackfillWaits(t *testing.T) {
 
 // Only the leader of the room's shard meets the error, but every node reports it.
 func TestStatusNamesTheErrorOfAStuckLink(t *testing.T) {
-	cfg := worldtest.Config{Voters: 2, EntryVersions: map[string]uint32{"bb": state.VersionMissingContent - 1}}
-	withOldDumpIn(t, cfg, func(t *testing.T, d *oldDump) {
-		d.restore(d.older)
+	withOldDumpIn(t, worldtest.Config{Voters: 2}, func(t *testing.T, d *oldDump) {
+		d.bb.Configure = func(c *config.Config) { c.Store.URL = "" } // so it can't look for content later
+		d.bb.Restart()
+		d.aa.Configure = worldtest.WithoutDatabase // so it can't serve the trimmed messages that bb lacks
+		d.aa.Restart()
+
 		amy, ben := d.aa.SignIn("amy"), d.bb.SignIn("ben")
 		require.NoError(t, amy.Add(t.Context(), d.room, "ben"))
 		amy.Say(d.room, "live")
@@ -315,14 +317,16 @@ func TestStatusNamesTheErrorOfAStuckLink(t *testing.T) {
 					return err
 				}
 				aa, cc := s.Links[0], s.Links[1]
-				if !aa.IsDown() || !strings.Contains(aa.Why, "parley admin finalize-upgrade") || aa.LagRows == nil || cc.IsDown() {
+				isStuck := aa.IsDown() && strings.Contains(aa.Why, "fetch missing events") && aa.LagRows != nil
+				if !isStuck || cc.IsDown() {
 					return fmt.Errorf("links: %+v", s.Links)
 				}
 				return nil
 			})
 		}
 
-		d.restore(d.newer)
+		d.aa.Configure = nil
+		d.aa.Restart()
 		ben.WaitFor(d.room, "live")
 		s, err := d.bb.Admin().Status(t.Context())
 		require.NoError(t, err)
@@ -353,10 +357,9 @@ func TestNewerDumpHealsAfterAMoveButNotAfterAnErasure(t *testing.T) {
 	})
 }
 
-func TestMissingContentMovesToARegionWithoutADatabaseBeforeVersion9(t *testing.T) {
-	cfg := worldtest.Config{EntryVersions: map[string]uint32{"cc": state.VersionBackfillEverywhere - 1}}
-	withOldDumpIn(t, cfg, func(_ *testing.T, d *oldDump) {
-		d.restore(d.older)
+func TestNewerDumpHealsWhatMovedAsMissingToARegionWithoutADatabase(t *testing.T) {
+	withOldDump(t, func(_ *testing.T, d *oldDump) {
+		d.acceptLoss()
 		d.moveBoth("cc", "tea first", "last")
 		amy := d.Region("cc").SignIn("amy")
 		d.requireHistory(amy, withTwoLost...)

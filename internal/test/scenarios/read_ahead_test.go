@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -244,16 +243,5 @@ func TestRestrictionsAreConcurrentWithRowsThatWereReadAhead(t *testing.T) {
 		positions, err := r.bb.Shards()[0].ReadPositions(r.ctx)
 		require.NoError(t, err)
 		require.Less(t, positions[1].GetSeq(), last)
-	})
-}
-
-func TestLinkReadsInOrderUntilTheUpgradeIsFinalized(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": state.VersionReadAhead - 1}
-	withFormerReplica(t, cfg, func(t *testing.T, r *returningReplica) {
-		r.addBob()
-		r.aa.say(r.unrelated, "abe", "meanwhile")
-		r.requireComplete(r.aa)
-		require.Nil(t, r.position().GetAhead())
 	})
 }

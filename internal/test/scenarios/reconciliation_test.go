@@ -229,36 +229,6 @@ func (s *site) linkTo(other string) linkpb.RegionClient {
 	return linkpb.NewRegionClient(conn)
 }
 
-// A region of an earlier version reconciles only with a commit log of another origin, and doesn't send its position.
-func TestEarlierVersionsCompareWhereRowsAreGone(t *testing.T) {
-	run(t, twoRegions, func(t *testing.T, w *world) {
-		tea := w.open("ann", "ben")
-		w.talk([]*room{tea}, "ann", "ben")
-		w.waitForMessages(tea)
-		p, err := w.bb.ShardOf(tea.id).LinkPosition(w.ctx, "aa")
-		require.NoError(t, err)
-		w.aa.compact()
-		aa, number := w.bb.linkTo("aa"), uint32(tea.id.Shard(2))
-		read := func(origin string, after uint64) *linkpb.Rows {
-			q := &linkpb.ReadRequest{Region: "bb", Shard: number, Shards: 2, Origin: origin, After: after}
-			reading, err := aa.Read(w.ctx, q)
-			require.NoError(t, err)
-			rows, err := reading.Recv()
-			require.NoError(t, err)
-			return rows
-		}
-
-		require.NotEqual(t, p.GetOrigin(), read(p.GetOrigin(), 1).GetOrigin())
-		comparing, err := aa.Compare(w.ctx, &linkpb.CompareRequest{Region: "bb", Shard: number, Shards: 2})
-		require.NoError(t, err)
-		compared, err := comparing.Recv()
-		require.NoError(t, err)
-		require.NotEqual(t, p.GetOrigin(), compared.GetOrigin(), "otherwise its log would refuse the comparison")
-		require.True(t, state.SameLog(p.GetOrigin(), compared.GetOrigin()))
-		require.Equal(t, compared.GetOrigin(), read(compared.GetOrigin(), compared.GetRow()).GetOrigin(), "it reads on")
-	})
-}
-
 func TestUserLearnsOfARemovalThatArrivesByReconciling(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
 		var gone atomic.Value

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/purgetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -86,17 +85,6 @@ func TestNewRegionTakesTheNameOfALostOne(t *testing.T) {
 		w.waitUntilListed("bb")
 		aa.waitFor(w.open("ben", "ann"))
 		require.True(t, bb.passes("/readyz?dns"))
-	})
-}
-
-func TestOtherRegionsNameALostRegionThatCannotStopItself(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": state.VersionLostLogs - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
-		w.bb.stop()
-		w.aa.removeLost("bb")
-		w.bb.start()
-		w.aa.waitForProblem("bb was removed as lost, but its former nodes are running")
 	})
 }
 

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -381,28 +380,6 @@ func TestTwoRemainingRegionsNeedBoth(t *testing.T) {
 		w.separate(aa, bb)
 		aa.requireNoSignUp("dan")
 		bb.requireNoSignUp("dan")
-	})
-}
-
-func TestSignUpNeedsEveryRegionUntilAllAreUpgraded(t *testing.T) {
-	cfg := worldtest.Config{Configure: registrationOnly, EntryVersions: map[string]uint32{"cc": 4}}
-	run(t, cfg, func(t *testing.T, w *world) {
-		aa, bb, cc := w.aa, w.bb, w.cc
-		aa.waitUntilChangeWaits("until the upgrade of cc is finalized")
-		cc.signUp("cid", proceed)
-		w.separate(cc, aa, bb)
-		aa.requireNoSignUp("dan")
-
-		w.Heal()
-		cc.nodes.EntryVersion = 0
-		cc.restart()
-		w.WaitUntil("cc is finalized", func(ctx context.Context) error {
-			_, err := cc.nodes.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
-		w.waitForAgreement("aa", "bb", "cc")
-		w.separate(cc, aa, bb)
-		aa.signUp("dan", proceed)
 	})
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // discover returns the names of the nodes that Prometheus gets from the region, or the status and text of an error.
@@ -161,22 +160,5 @@ func TestEdgeNodeIsATargetUntilItShutsDownOrIsRemoved(t *testing.T) {
 		began = time.Now()
 		edge.Running().Retire()
 		require.LessOrEqual(t, time.Since(began), time.Second, "in virtual time")
-	})
-}
-
-func TestTargetsAreUnavailableUntilEveryRegionIsFinalized(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": state.VersionNodeLists - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
-		for _, s := range w.sites {
-			w.Eventually(s.Name()+" says why it has no targets", func() bool {
-				return strings.HasPrefix(s.discover(), "503 cannot use service discovery until the upgrade of bb")
-			})
-		}
-
-		w.bb.finalize()
-		for _, s := range w.sites {
-			s.waitForTargets("aa-1 bb-1")
-		}
 	})
 }
