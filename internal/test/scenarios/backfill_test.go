@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
@@ -76,20 +75,9 @@ func TestLateMemberReadsAndSearchesEverythingInAPartition(t *testing.T) {
 }
 
 func TestUpgradeBackfillsOnlyTheCurrentReplicas(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"aa": state.VersionBackfillEverywhere - 1, "bb": state.VersionBackfillEverywhere - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
-		current, former := w.open("ann"), w.open("ann")
-		for _, r := range []*room{current, former} {
-			w.writeOld(r, "ann", 2, 0)
-			w.add(r, "ann", "ben")
-		}
-		w.bb.remove(former, "ben", "ben")
-		time.Sleep(15 * time.Second) // virtual time
-		require.Empty(t, w.bb.localTexts(current))
-		require.False(t, w.bb.isBackfilling())
-
-		w.bb.finalize()
+	run(t, withRecording("v8-partial-replicas", twoRegions), func(t *testing.T, w *world) {
+		current, former := w.recordedRoom("current"), w.recordedRoom("former")
+		w.bb.waitForHistory(current)
 		w.bb.waitForBackfills()
 		require.Equal(t, "ann0 ann1", w.bb.localTexts(current))
 		require.Empty(t, w.bb.localTexts(former))

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -58,19 +57,9 @@ func TestImportMakesRoomsOfWhatNoGroupCanHold(t *testing.T) {
 }
 
 func TestGroupThatWasImportedAsARoomStaysOne(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"aa": 5}
-	run(t, cfg, func(t *testing.T, w *world) {
-		o := slackimport.Options{Archive: groupsExport(t, 3, 4)}
-		require.Equal(t, 3, w.aa.mustImport(o).Imported.Messages)
-		w.aa.nodes.EntryVersion = 0
-		w.aa.restart()
-		w.WaitUntil("aa is finalized", func(ctx context.Context) error {
-			_, err := w.aa.nodes.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
-		w.WaitLinked()
-		require.Zero(t, w.aa.mustImport(o).Imported.Messages)
+	run(t, withRecording("v5-imported-groups", twoRegions), func(t *testing.T, w *world) {
+		w.finalize()
+		require.Zero(t, w.aa.mustImport(slackimport.Options{Archive: groupsExport(t, 3, 4)}).Imported.Messages)
 		require.NotContains(t, w.conversationsOf(w.aa.user("ada"), 2), "")
 	})
 }

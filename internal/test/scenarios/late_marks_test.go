@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -86,20 +85,14 @@ func TestLateReplicaGetsTheMarksBackFromTheDatabase(t *testing.T) {
 	})
 }
 
+// Version 7 has dropped the joins from the marks in bb's first snapshot.
 func TestLateReplicaGetsTheMarksByReconciling(t *testing.T) {
-	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": 7} // which drops the joins from the first snapshot's marks
-	run(t, cfg, func(t *testing.T, w *world) {
-		r, bb := newReadRoom(t, w), w.Region("bb")
-		bb.EntryVersion = 0
-		bb.Restart()
-		w.WaitUntil("bb is finalized", func(ctx context.Context) error {
-			_, err := bb.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
+	run(t, withRecording("v7-marks", twoRegions), func(_ *testing.T, w *world) {
+		r := &readRoom{world: w, id: w.recordedRoom("ticket").id, read: upTo(w.recorded().Messages["help"])}
+		w.finalize()
 
-		bb.Stop()
-		bb.Recover("")
+		w.bb.nodes.Stop()
+		w.bb.nodes.Recover("")
 		w.WaitLinked()
 		r.requireMarks()
 	})

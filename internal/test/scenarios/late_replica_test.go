@@ -16,13 +16,9 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/removal"
 )
-
-// beforeBackfills is the last version that copies older history straight into the database.
-const beforeBackfills = state.VersionDatabaseBackfill - 1
 
 // lateReplica is a room in which ann and amy have written in aa, before ben joined it from bb.
 type lateReplica struct {
@@ -36,29 +32,72 @@ type lateReplica struct {
 	typo     event.ID // a message of amy's
 }
 
-// withLateReplica runs a test in virtual time, once bb's partition has the room's history.
-func withLateReplica(t *testing.T, version uint32, test func(*testing.T, *lateReplica)) {
-	cfg := worldtest.Config{
-		Database:      storetest.ForVirtualTime(t).Database(t),
-		EntryVersions: map[string]uint32{"aa": version, "bb": version, "cc": version},
-		Configure:     func(c *config.Config) { c.Log.Keep = 10 * time.Second },
+// lateReplicaConfig adds a database to a world, and has its logs trim texts soon.
+func lateReplicaConfig(t *testing.T, cfg worldtest.Config) worldtest.Config {
+	configure := cfg.Configure
+	cfg.Database = storetest.ForVirtualTime(t).Database(t)
+	cfg.Configure = func(c *config.Config) {
+		c.Log.Keep = 10 * time.Second
+		if configure != nil {
+			configure(c)
+		}
 	}
+	return cfg
+}
+
+// newLateReplica returns once bb's partition has the room's history.
+func newLateReplica(w *world, database string) *lateReplica {
+	r := &lateReplica{World: w.World, t: w.t, database: database, aa: w.Region("aa"), bb: w.Region("bb")}
+	ann := r.aa.SignIn("ann")
+	r.amy, r.ben = r.aa.SignIn("amy"), r.bb.SignIn("ben")
+	r.room = r.amy.CreateRoom("tea", ann)
+	ann.Say(r.room, "by ann")
+	r.amy.Say(r.room, "by amy")
+	r.typo = r.amy.Say(r.room, "typo")
+
+	require.NoError(w.t, r.amy.Add(w.ctx, r.room, "ben"))
+	r.waitForRows("by ann", "by amy", "typo")
+	time.Sleep(15 * time.Second) // virtual time, in which the logs trim the texts
+	return r
+}
+
+// withLateReplica runs a test in virtual time, once bb's log and partition have the room's history.
+func withLateReplica(t *testing.T, test func(*testing.T, *lateReplica)) {
+	cfg := lateReplicaConfig(t, worldtest.Config{})
 	run(t, cfg, func(t *testing.T, w *world) {
-		r := &lateReplica{World: w.World, t: t, database: cfg.Database, aa: w.Region("aa"), bb: w.Region("bb")}
-		ann := r.aa.SignIn("ann")
-		r.amy, r.ben = r.aa.SignIn("amy"), r.bb.SignIn("ben")
-		r.room = r.amy.CreateRoom("tea", ann)
-		ann.Say(r.room, "by ann")
-		r.amy.Say(r.room, "by amy")
-		r.typo = r.amy.Say(r.room, "typo")
+		r := newLateReplica(w, cfg.Database)
+		require.Empty(t, w.bb.view(r.room).HistoryStart)
+		test(t, r)
+	})
+}
 
-		require.NoError(t, r.amy.Add(t.Context(), r.room, "ben"))
-		r.waitForRows("by ann", "by amy", "typo")
-		time.Sleep(15 * time.Second) // virtual time, in which the logs trim the texts
+// withRecordedReplica runs a test with a recording of version 7, which copied the room's history straight into bb's
+// partition. Nobody is signed in.
+func withRecordedReplica(t *testing.T, name string, cfg worldtest.Config, test func(*testing.T, *lateReplica)) {
+	cfg = lateReplicaConfig(t, withRecording(name, cfg))
+	run(t, cfg, func(t *testing.T, w *world) {
+		r := &lateReplica{World: w.World, t: t, database: cfg.Database, bb: w.Region("bb")}
+		r.room, r.typo = w.recordedRoom("tea").id, w.recorded().Messages["typo"]
+		if w.aa != nil {
+			r.aa = w.aa.nodes
+		}
+		test(t, r)
+	})
+}
 
+// withWaitingBackfill runs a test while only bb's partition has the room's history, because aa can't serve the texts
+// that it has trimmed.
+func withWaitingBackfill(t *testing.T, test func(*testing.T, *lateReplica)) {
+	cfg := worldtest.Config{Configure: func(c *config.Config) {
+		if c.Region == "aa" {
+			worldtest.WithoutDatabase(c)
+		}
+	}}
+	withRecordedReplica(t, "v7-late-replica", cfg, func(t *testing.T, r *lateReplica) {
+		time.Sleep(15 * time.Second) // virtual time, in which bb tries to backfill
 		view, err := r.bb.Node().Region().ShardOf(r.room).Conversation(t.Context(), r.room)
 		require.NoError(t, err)
-		require.Equal(t, version == beforeBackfills, len(view.HistoryStart) > 0, "the log lacks the earlier events")
+		require.NotEmpty(t, view.HistoryStart)
 		test(t, r)
 	})
 }
@@ -105,17 +144,6 @@ func (r *lateReplica) remove(in *worldtest.Region, req admin.RemovalRequest) str
 	return notes.String()
 }
 
-func (r *lateReplica) finalize() {
-	for _, region := range r.Regions {
-		region.EntryVersion = 0
-		region.Restart()
-		r.WaitUntil(region.Name+" is finalized", func(ctx context.Context) error {
-			_, err := region.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
-	}
-}
-
 // requireHistory waits until a new client of ben's reads these texts.
 func (r *lateReplica) requireHistory(want ...string) {
 	r.t.Helper()
@@ -133,7 +161,7 @@ func (r *lateReplica) requireHistory(want ...string) {
 }
 
 func TestLateReplicaOutlastsItsHistoryRegion(t *testing.T) {
-	withLateReplica(t, state.Version, func(t *testing.T, r *lateReplica) {
+	withLateReplica(t, func(t *testing.T, r *lateReplica) {
 		r.aa.Destroy()
 		require.Equal(t, []string{"by ann", "by amy", "typo"}, r.ben.Messages(r.room))
 
@@ -148,54 +176,33 @@ func TestLateReplicaOutlastsItsHistoryRegion(t *testing.T) {
 	})
 }
 
-func TestRemovalBeforeTheUpgradeKeepsWhatTheDatabaseHas(t *testing.T) {
-	withLateReplica(t, beforeBackfills, func(_ *testing.T, r *lateReplica) {
+func TestRemovalKeepsRowsWhoseBackfillIsWaiting(t *testing.T) {
+	withWaitingBackfill(t, func(_ *testing.T, r *lateReplica) {
 		r.aa.Destroy()
 		r.remove(r.bb, admin.RemovalRequest{Lost: true})
 		r.requireHistory("by ann", "by amy", "typo")
 	})
 }
 
+// amy deleted her typo and ann was erased after ben had left, and bb's rows missed both.
 func TestUpgradeAppliesPastDeletionsToAFormerReplica(t *testing.T) {
-	withLateReplica(t, beforeBackfills, func(t *testing.T, r *lateReplica) {
-		require.NoError(t, r.ben.Remove(t.Context(), r.room, "ben"))
-		r.WaitLinked()
-		r.amy.Say(r.room, "without ben")
-		_, err := r.amy.Send(t.Context(), wire.Send{Conv: r.room, Kind: event.KindDelete, Ref: r.typo})
-		require.NoError(t, err)
-		r.erase("ann", false)
-		r.WaitLinked()
-		r.waitForRows("by ann", "by amy", "typo")
-
-		r.finalize()
+	withRecordedReplica(t, "v7-former-replica", worldtest.Config{}, func(_ *testing.T, r *lateReplica) {
 		r.waitForRows("", "by amy", "")
 		r.erase("amy", false)
 		r.waitForRows("", "", "")
 	})
 }
 
-// No commit log has the messages when ann is erased, and bb's rows are their last copy.
+// No commit log had the messages when ann was erased, and bb's rows are their last copy.
 func TestUpgradeAppliesPastErasuresToTheRowsOfALostRegion(t *testing.T) {
-	withLateReplica(t, beforeBackfills, func(t *testing.T, r *lateReplica) {
-		r.aa.Destroy()
-		r.bb.Configure = func(c *config.Config) { c.Store.URL = "" } // a released removal doesn't ask the database
-		r.bb.Restart()
-		r.remove(r.bb, admin.RemovalRequest{Lost: true})
-		r.bb.Configure = nil
-		r.bb.Restart()
-		r.erase("ann", false)
-		r.erase("amy", true)
-		require.Empty(t, r.bb.SignIn("ben").Messages(r.room))
-		r.waitForRows("by ann", "by amy", "typo")
-
-		r.finalize()
+	withRecordedReplica(t, "v7-last-copy", survivors, func(_ *testing.T, r *lateReplica) {
 		r.waitForRows("", "by amy", "typo")
 		r.requireHistory("", "by amy", "typo")
 	})
 }
 
 func TestLostRegionIsRecoveredFromTheDatabaseBeforeItsRemoval(t *testing.T) {
-	withLateReplica(t, state.Version, func(t *testing.T, r *lateReplica) {
+	withLateReplica(t, func(t *testing.T, r *lateReplica) {
 		notes := r.amy.CreateRoom("notes")
 		r.amy.Say(notes, "only in aa")
 		time.Sleep(time.Second) // virtual time, in which the database gets the message
@@ -210,18 +217,15 @@ func TestLostRegionIsRecoveredFromTheDatabaseBeforeItsRemoval(t *testing.T) {
 }
 
 func TestDeletionReachesRowsWhoseBackfillIsWaiting(t *testing.T) {
-	withLateReplica(t, beforeBackfills, func(t *testing.T, r *lateReplica) {
-		r.aa.Configure = worldtest.WithoutDatabase // so it can't serve the texts that it has trimmed
-		r.finalize()
-
-		_, err := r.amy.Send(t.Context(), wire.Send{Conv: r.room, Kind: event.KindDelete, Ref: r.typo})
+	withWaitingBackfill(t, func(t *testing.T, r *lateReplica) {
+		_, err := r.aa.SignIn("amy").Send(t.Context(), wire.Send{Conv: r.room, Kind: event.KindDelete, Ref: r.typo})
 		require.NoError(t, err)
 		r.waitForRows("by ann", "by amy", "")
 	})
 }
 
 func TestBackfillWaitsUntilItsHistoryRegionIsRestored(t *testing.T) {
-	withLateReplica(t, state.Version, func(t *testing.T, r *lateReplica) {
+	withLateReplica(t, func(t *testing.T, r *lateReplica) {
 		r.room = r.amy.CreateRoom("notes")
 		r.amy.Say(r.room, "only in aa")
 		r.bb.Configure = worldtest.WithoutDatabase // which postpones the backfill

@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/store"
 )
@@ -42,19 +41,33 @@ func withInstallation(t *testing.T, cfg worldtest.Config, test func(*testing.T, 
 }
 
 func newInstallation(t *testing.T, server *storetest.Server, cfg worldtest.Config) *installation {
+	cfg = installationConfig(t, server, cfg)
+	x := &installation{world: newWorld(t, cfg), server: server, database: cfg.Database}
+	if cfg.Recording != "" {
+		x.room = x.recordedRoom("tea").id
+		return x
+	}
+
+	x.fill()
+	return x
+}
+
+func installationConfig(t *testing.T, server *storetest.Server, cfg worldtest.Config) worldtest.Config {
 	if cfg.Regions == nil {
 		cfg.Regions = []string{"aa"}
 	}
 	cfg.Database = server.Database(t)
 	cfg.Configure = func(c *config.Config) { c.Log.Keep = 2 * time.Second }
-	x := &installation{world: newWorld(t, cfg), server: server, database: cfg.Database}
+	return cfg
+}
 
+// fill writes ann's room, and waits until the commit log has trimmed it.
+func (x *installation) fill() {
 	x.room = x.aa.user("ann").CreateRoom("tea")
 	for _, text := range trimmedTexts {
 		x.aa.user("ann").Say(x.room, text)
 	}
 	time.Sleep(10 * time.Second) // virtual time
-	return x
 }
 
 // emptyDatabase returns a database that has only the schema.
@@ -361,16 +374,10 @@ func TestDatabaseThatIsReplacedBehindItsURLGetsNoWrite(t *testing.T) {
 	})
 }
 
-func TestUpgradedRegionIsBoundWhenItIsFinalized(t *testing.T) {
-	cfg := worldtest.Config{EntryVersions: map[string]uint32{"aa": state.VersionPartition - 1}}
-	withInstallation(t, cfg, func(t *testing.T, x *installation) {
-		backup, dump := x.aa.nodes.Backup(), x.withoutClaim()
-		x.server.Replace(t, x.database, x.withoutClaim())
-		x.aa.nodes.EntryVersion = 0
-		x.aa.restart()
+func TestUpgradedRegionIsBoundToItsDatabase(t *testing.T) {
+	withInstallation(t, withRecording("v9-unclaimed-database", worldtest.Config{}), func(t *testing.T, x *installation) {
+		backup, dump := x.Recorded("backup"), x.withoutClaim()
 		x.requireHistory(trimmedTexts...)
-		_, err := x.aa.nodes.Admin().FinalizeUpgrade(x.ctx)
-		require.NoError(t, err)
 		time.Sleep(10 * time.Second) // virtual time
 		b, err := x.aa.Shards()[0].Bootstrap(x.ctx)
 		require.NoError(t, err)

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"fmt"
 	"net/http"
 	"slices"
@@ -12,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/client"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
@@ -327,47 +325,20 @@ func TestEachPersonHasTheirOwnQuota(t *testing.T) {
 	})
 }
 
-func TestEarlierPeopleAreRecordedOnceAllRegionsAreFinalized(t *testing.T) {
-	cfg := withFourShards
-	cfg.EntryVersions = map[string]uint32{"aa": state.VersionPeople - 1, "bb": state.VersionPeople - 1}
-	run(t, cfg, func(t *testing.T, w *world) {
-		finalize := func(s *site) {
-			s.nodes.EntryVersion = 0
-			s.restart()
-			w.WaitUntil(s.Name()+" is finalized", func(ctx context.Context) error {
-				_, err := s.nodes.Admin().FinalizeUpgrade(ctx)
-				return err
-			})
-		}
-
-		customer, ann := w.aa.nodes.SignIn("customer"), w.aa.user("ann")
-		squatter, ci := w.aa.createBot("customer", "19"), w.aa.createBot("customer", "ci")
-		_, err := w.aa.Homes.SignIn(w.ctx, "ann:failed", "aa") // all that remains of a bot whose creation has failed
-		require.NoError(t, err)
-		service, err := auth.Issue(w.ServiceKey, "customer:18", "aa", time.Now().Add(time.Hour))
-		require.NoError(t, err)
-		require.True(t, w.aa.accepts(service), "the app registers a person who never connects")
-		conv := ann.CreateRoom("tea", customer)
-		for _, u := range []*worldtest.User{w.bb.nodes.SignIn("customer:17"), w.aa.nodes.SignIn("customer:19")} {
-			u.Close()
-		}
+func TestUpgradeRecordsEarlierPeople(t *testing.T) {
+	run(t, withRecording("v9-people", withFourShards), func(t *testing.T, w *world) {
 		people := []string{"customer:17", "customer:18", "customer:19"}
-		require.NoError(t, ann.Add(w.ctx, conv, append(people, "customer:ci")...))
-
-		finalize(w.aa)
-		time.Sleep(time.Minute) // virtual time
-		a, err := w.aa.UserShard("customer").Account(w.ctx, "customer:19")
-		require.NoError(t, err)
-		require.False(t, state.IsPerson(a), "bb would ignore it")
-
-		finalize(w.bb)
 		for _, user := range people {
 			w.Eventually(user+" is a person", func() bool { return w.isPersonEverywhere(user) })
 		}
-		require.False(t, w.aa.accepts(squatter))
-		require.True(t, w.aa.accepts(ci))
+
+		bots := w.recorded().Tokens
+		require.False(t, w.aa.accepts(bots["customer:19"]))
+		require.True(t, w.aa.accepts(bots["customer:ci"]))
 		require.Equal(t, []string{"customer:19"}, w.bb.replacedBots())
-		require.NoError(t, customer.Remove(w.ctx, conv, "customer"))
+
+		conv := w.recordedRoom("tea").id
+		require.NoError(t, w.aa.nodes.SignIn("customer").Remove(w.ctx, conv, "customer"))
 		require.Equal(t, append([]string{"ann"}, people...), w.membersOf(w.aa.user("ann"), conv))
 
 		time.Sleep(5 * time.Minute) // virtual time

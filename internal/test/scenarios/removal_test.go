@@ -274,24 +274,15 @@ func TestRemovalNoticesUsersWhoAreOnTheirWay(t *testing.T) {
 	})
 }
 
-// The history region of two replicas is lost and taken out of the links, which removes it before entry version 9. Each
+// The history region of two replicas was lost and taken out of the links, which removed it before entry version 9. Each
 // request gets what any region still has.
 func TestHistoryOutlivesItsRegion(t *testing.T) {
-	run(t, beforeRoster, func(t *testing.T, w *world) {
-		aa, bb, cc := w.aa, w.bb, w.cc
-		tea := w.open("ann")
-		lost := aa.say(tea, "ann", "lost tea")
-		w.add(tea, "ann", "cid")
-		root := aa.say(tea, "ann", "early tea")
-		reply := aa.send(tea, "ann", wire.Send{Text: "a reply", Ref: root}).ID
-		w.add(tea, "ann", "ben")
-		bb.say(tea, "ben", "local tea")
-		cc.waitFor(tea)
-		aa.stop()
-		w.unlink(aa, bb, cc)
-		w.waitForStanding("aa", peers.Removed)
+	run(t, withPartialReplicas(withRecording("v8-unlinked-region", survivors)), func(t *testing.T, w *world) {
+		bb, tea, ids := w.bb, w.recordedRoom("tea"), w.recorded().Messages
+		w.waitForStanding("aa", peers.Unconfirmed)
 
-		all, pins := []string{"early tea", "a reply", "local tea"}, []event.ID{reply, lost, root}
+		all, reply := []string{"early tea", "a reply", "local tea"}, ids["a reply"]
+		pins := []event.ID{reply, ids["lost tea"], ids["early tea"]}
 		for _, s := range w.running() {
 			require.Equal(t, all, s.messages(tea, history.Query{Limit: 50}), "history")
 			require.Equal(t, all[:1], s.messages(tea, history.Query{Before: reply, Limit: 50}), "an earlier page")
@@ -308,8 +299,7 @@ func TestHistoryOutlivesItsRegion(t *testing.T) {
 		require.ErrorIs(t, err, shard.ErrUnavailable, "what an unreachable region may have is not lost")
 		w.Heal()
 
-		bb.rehome("ben", "cc")
-		cc.rehome("ben", "bb")
+		bb.removeLost("aa")
 		require.True(t, bb.hasHistory(tea))
 		require.Equal(t, all, bb.messages(tea, history.Query{Limit: 50, LocalOnly: true}), "a backfill")
 	})

@@ -2,7 +2,6 @@ package scenarios
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -16,7 +15,6 @@ import (
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -54,30 +52,35 @@ func (s *site) reconnectDatabase() {
 	s.waitUntilStored()
 }
 
-func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
-	slowtest.Mark(t, "check-simulation")
-	for _, version := range []uint32{state.VersionLogins, state.VersionRestore} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { testOldPassword(t, version) })
-	}
+// changePasswordAfterBackup signs ann up, and returns a backup from before she changed her password to "new".
+func (s *site) changePasswordAfterBackup() (backup string) {
+	s.t.Helper()
+	old := s.signUp("ann", proceed)
+	backup = s.nodes.Backup()
+	require.NoError(s.t, s.Logins.SetPassword(s.w.ctx, old, "new", ""))
+	s.waitUntilStored()
+	return backup
 }
 
-func testOldPassword(t *testing.T, version uint32) {
-	w := newWorld(t, worldtest.Config{
-		Regions:       []string{"aa"},
-		Database:      storetest.ForVirtualTime(t).Database(t),
-		EntryVersions: map[string]uint32{"aa": version},
-	})
-	aa := w.aa
-	old := aa.signUp("ann", proceed)
-	backup := aa.nodes.Backup()
-	require.NoError(t, aa.Logins.SetPassword(w.ctx, old, "new", ""))
-	aa.waitUntilStored()
+func TestRecoveredRegionTakesNoPasswordUntilItsDatabaseResponds(t *testing.T) {
+	newConfig := func(t *testing.T) worldtest.Config {
+		return worldtest.Config{Regions: []string{"aa"}, Database: storetest.ForVirtualTime(t).Database(t)}
+	}
 
+	t.Run("from a new backup", func(t *testing.T) {
+		run(t, newConfig(t), func(t *testing.T, w *world) { testOldPassword(t, w, w.aa.changePasswordAfterBackup()) })
+	})
+	t.Run("from a backup of version 4", func(t *testing.T) {
+		run(t, withRecording("v4-password", newConfig(t)), func(t *testing.T, w *world) {
+			testOldPassword(t, w, w.Recorded("backup"))
+		})
+	})
+}
+
+func testOldPassword(t *testing.T, w *world, backup string) {
+	aa := w.aa
 	aa.restoreWithoutDatabase(backup)
-	bootstrap, err := aa.UserShard("ann").Bootstrap(w.ctx)
-	require.NoError(t, err)
-	require.Equal(t, version, bootstrap.GetInUse())
-	_, err = aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
+	_, err := aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
 	require.ErrorIs(t, err, shard.ErrUnavailable)
 	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
 
@@ -91,9 +94,6 @@ func testOldPassword(t *testing.T, version uint32) {
 	aa.restart() // the database has nothing to restore this time
 	_, err = whenAvailable(w, func() (accounts.Device, error) { return aa.addDevice(aa.login("ann")) })
 	require.NoError(t, err)
-	if version < state.VersionRestore {
-		return
-	}
 
 	// The log has recorded the restore, so the region no longer depends on the database.
 	aa.nodes.Configure = unreachable

@@ -20,7 +20,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
 	"github.com/parley-chat/parley/internal/transport/rpc"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
@@ -204,7 +203,7 @@ func TestOtherRegionsTreatARolledBackRegionAsDown(t *testing.T) {
 			cancel()
 		}
 
-		// A region that hasn't heard of the rollback, such as one of an earlier release, gets no answers either.
+		// A region that hasn't heard of the rollback gets no answers either.
 		conn, err := rpc.Dial(w.WAN.Region("bb"), aa.Nodes[0].PeerAddress())
 		require.NoError(t, err)
 		defer conn.Close()
@@ -302,28 +301,20 @@ func TestRollbackToBeforeARecoveryIsNoticed(t *testing.T) {
 	})
 }
 
+// The earlier copy is from before the log recorded its tenures.
 func TestRollbackToBeforeAnUpgradeIsNoticed(t *testing.T) {
 	cfg := twoRegions
 	cfg.Shards = 1
-	cfg.EntryVersions = map[string]uint32{"aa": state.VersionTenures - 1}
-	worldtest.Run(t, cfg, func(t *testing.T, w *worldtest.World) {
-		aa := w.Region("aa")
-		ann, ben := aa.SignIn("ann"), w.Region("bb").SignIn("ben")
-		room := ann.CreateRoom("tea", ben)
-		snapshot := aa.CopyDisks()
-		aa.EntryVersion = 0
-		aa.Restart()
-		w.WaitUntil("aa is finalized", func(ctx context.Context) error {
-			_, err := aa.Admin().FinalizeUpgrade(ctx)
-			return err
-		})
-		ann.Say(room, "old")
-		ben.WaitFor(room, "old")
-		ann.Close()
+	run(t, withRecording("v5-room", cfg), func(_ *testing.T, w *world) {
+		w.finalize()
+		tea := w.recordedRoom("tea")
+		w.aa.say(tea, "ann", "old")
+		w.bb.waitFor(tea)
 
-		aa.RollBack(snapshot)
-		aa.Start()
-		waitForRollbackInStatus(w, "bb")
+		w.aa.stop()
+		w.aa.nodes.RollBack(w.Recorded("aa"))
+		w.aa.start()
+		waitForRollbackInStatus(w.World, "bb")
 	})
 }
 

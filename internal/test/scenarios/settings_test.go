@@ -1,6 +1,7 @@
 package scenarios
 
 import (
+	"fmt"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -9,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 func TestRollingChangeIsNamedAndPassesTheGate(t *testing.T) {
@@ -65,12 +67,14 @@ func TestStatusNamesAForgottenDatabaseOrMigration(t *testing.T) {
 
 func TestStatusNamesARegionThatHasYetToFinalize(t *testing.T) {
 	cfg := twoRegions
-	cfg.EntryVersions = map[string]uint32{"bb": 9}
+	cfg.EntryVersions = map[string]uint32{"bb": state.Version - 1}
 	run(t, cfg, func(t *testing.T, w *world) {
-		w.aa.waitForProblem("bb uses entry version 9 while aa uses")
+		w.aa.waitForProblem(fmt.Sprintf("bb uses entry version %d while aa uses", state.Version-1))
 		require.NoError(t, status.CheckGate(w.aa.status()))
 
-		w.bb.finalize()
+		w.bb.nodes.EntryVersion = 0
+		w.bb.restart()
+		w.finalize()
 		w.aa.waitForProblem("")
 		require.NotEmpty(t, w.aa.status().Links[0].Version)
 	})

@@ -21,11 +21,6 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// beforeRoster is a world that records no removals.
-var beforeRoster = worldtest.Config{EntryVersions: map[string]uint32{
-	"aa": state.VersionRoster - 1, "bb": state.VersionRoster - 1, "cc": state.VersionRoster - 1,
-}}
-
 // reconfigure restarts a region with a change to its configuration, or without one for nil.
 func (s *site) reconfigure(change func(*config.Config)) {
 	s.t.Helper()
@@ -147,10 +142,12 @@ func TestOneSidedLinkIsAnOutageThatBothSidesName(t *testing.T) {
 }
 
 func TestErasureIsIncompleteWhileOnlyAPeerLinksARegion(t *testing.T) {
-	run(t, beforeRoster, func(t *testing.T, w *world) {
-		w.joinLate("ann", "cid")
-		w.cc.stop()
-		w.aa.reconfigure(withoutLinkTo("cc"))
+	worldtest.InVirtualTime(t, func(t *testing.T) {
+		w := newWorld(t, worldtest.Config{}, "cc")
+		w.cc.stop() // before it has added itself to the roster
+		w.aa.user("ann")
+		w.unlinked = nil
+		w.bb.restart()
 		w.aa.waitForProblem("cc is linked in bb")
 		require.Regexp(t, "^the erasure in cc is incomplete: .*aa has no link to cc", w.aa.eraseError("ann"))
 
@@ -209,14 +206,6 @@ func TestEventsThatOnlyCountAsLostOutliveTheirRegionsCopy(t *testing.T) {
 		_, err := w.aa.removeRegion(admin.RemovalRequest{Region: "aa", To: "bb"})
 		require.NoError(t, err)
 		require.Equal(t, all, w.bb.messages(abandoned, local), "after a removal")
-	})
-
-	cannotFill := twoRegions
-	cannotFill.EntryVersions = map[string]uint32{"aa": state.VersionRemoval - 1, "bb": state.VersionRemoval - 1}
-	run(t, withPartialReplicas(cannotFill), func(t *testing.T, w *world) {
-		kept := giveUp(w, "ann")
-		w.aa.rehome("ann", "bb")
-		require.Equal(t, all, w.aa.messages(kept, local))
 	})
 }
 
@@ -290,12 +279,8 @@ func TestSeveralLostRegionsAreRemovedInTurn(t *testing.T) {
 }
 
 func TestRemovalBeforeTheUpgradeNeedsConfirming(t *testing.T) {
-	run(t, beforeRoster, func(t *testing.T, w *world) {
-		aa, bb, cc := w.aa, w.bb, w.cc
-		tea := w.joinLate("ann", "ben")
-		aa.destroy()
-		bb.nodes.EntryVersion, cc.nodes.EntryVersion = 0, 0
-		w.unlink(aa, bb, cc)
+	run(t, withRecording("v8-unlinked-region", survivors), func(t *testing.T, w *world) {
+		bb, cc, tea := w.bb, w.cc, w.recordedRoom("late")
 		w.waitForStanding("aa", peers.Unconfirmed)
 
 		const command = "parley admin remove-region --region aa --to bb --lost"

@@ -210,16 +210,14 @@ func TestDropsPauseUntilARecoveredRegionIsRestored(t *testing.T) {
 	})
 }
 
-func TestPeriodsStartWhenEveryRegionIsFinalized(t *testing.T) {
-	cfg := withGrace(worldtest.Config{EntryVersions: map[string]uint32{"cc": state.VersionGrace - 1}})
-	run(t, cfg, func(t *testing.T, w *world) {
-		tea, _ := w.visit()
-		w.bb.requireKept(tea, "kept until every region has finalized its upgrade")
+func TestPeriodOfAFormerReplicaStartsWithTheUpgrade(t *testing.T) {
+	run(t, withGrace(withRecording("v8-partial-replicas", twoRegions)), func(t *testing.T, w *world) {
+		former := w.recordedRoom("former")
+		w.bb.waitForGrace(former)
+		require.True(t, w.bb.view(former.id).HasEvents())
 
-		w.cc.finalize()
-		finalizedAt := time.Now()
-		w.bb.waitForDrop(tea)
-		require.GreaterOrEqual(t, time.Since(finalizedAt), grace, "in virtual time")
+		w.bb.waitForDrop(former)
+		require.True(t, w.bb.view(w.recordedRoom("current").id).HasEvents())
 	})
 }
 

@@ -1,7 +1,6 @@
 package scenarios
 
 import (
-	"context"
 	"crypto/sha256"
 	"encoding/base64"
 	"strings"
@@ -33,18 +32,19 @@ const (
 	othersWords   = "bystander"
 )
 
-// withEarlyVersion returns a world for fillTables. Its first entries have version 4, which alone writes some tables.
+// withEarlyVersion returns a world for fillTables. In its recording, azalea has left a room at entry version 4, which
+// alone writes some tables.
 func withEarlyVersion(cfg worldtest.Config) worldtest.Config {
 	cfg.Standbys = withStandby.Standbys
-	cfg.EntryVersions = map[string]uint32{"aa": 4}
-	return cfg
+	return withRecording("v4-leave", cfg)
 }
 
 // fillTables has azalea use all features. She lives in aa, whose standby is bb.
 func (w *world) fillTables() *traces {
 	w.t.Helper()
 	tr := newTraces(w)
-	tr.useEarlyVersion()
+	w.finalize()
+	w.waitForStandbyOf(azalea)
 	tr.setUpAccount()
 	tr.setUpBuiltInAccount()
 
@@ -65,21 +65,6 @@ func (tr *traces) inHerShard(command *logpb.Command) {
 	tr.t.Helper()
 	_, err := tr.aa.UserShard(azalea).Execute(tr.ctx, command)
 	require.NoError(tr.t, err)
-}
-
-func (tr *traces) useEarlyVersion() {
-	aa := tr.aa
-	r := tr.open(azalea, "amy")
-	aa.remove(r, azalea, azalea)
-
-	aa.nodes.EntryVersion = 0
-	aa.restart()
-	tr.WaitUntil("aa is finalized", func(ctx context.Context) error {
-		_, err := aa.nodes.Admin().FinalizeUpgrade(ctx)
-		return err
-	})
-	tr.WaitLinked()
-	tr.waitForStandbyOf(azalea)
 }
 
 func (tr *traces) setUpAccount() {

@@ -194,15 +194,16 @@ func (s *site) restart() {
 	s.start()
 }
 
-// finalize restarts a region that had an earlier entry version, and finalizes its upgrade.
-func (s *site) finalize() {
-	s.t.Helper()
-	s.nodes.EntryVersion = 0
-	s.restart()
-	s.w.WaitUntil(s.Name()+" is finalized", func(ctx context.Context) error {
-		_, err := s.nodes.Admin().FinalizeUpgrade(ctx)
-		return err
-	})
+// finalize finalizes the upgrade of each region, and waits until the links have caught up.
+func (w *world) finalize() {
+	w.t.Helper()
+	for _, s := range w.sites {
+		w.WaitUntil(s.Name()+" is finalized", func(ctx context.Context) error {
+			_, err := s.nodes.Admin().FinalizeUpgrade(ctx)
+			return err
+		})
+	}
+	w.WaitLinked()
 }
 
 // destroy stops the region, and deletes its commit log.

@@ -112,17 +112,11 @@ func TestRegionGetsPinnedRoomsOnlyWhileItHoldsTheirZone(t *testing.T) {
 	})
 }
 
-// A commit log of a released version would store a room without its zone, and pass it on to any region.
-func TestRegionGetsPinnedRoomsOnlyAfterItsUpgrade(t *testing.T) {
+func TestUpgradedRegionGetsThePinnedRoomsThatItCouldNotStore(t *testing.T) {
 	cfg := zoneHeldBy("aa", "bb")
-	cfg.EntryVersions = map[string]uint32{"bb": 3}
-	run(t, cfg, func(t *testing.T, w *world) {
-		pinned := w.pin("ann", "ben")
-		w.bb.requireNoTrace(pinned)
-		w.waitUntilBBCannotJoin(pinned)
-
-		w.bb.nodes.EntryVersion = 0
-		w.bb.restart()
+	cfg.Regions = twoRegions.Regions
+	run(t, withRecording("v3-pinned-room", cfg), func(t *testing.T, w *world) {
+		pinned := w.recordedRoom("pinned")
 		w.aa.say(pinned, "ann", "welcome")
 		w.bb.waitFor(pinned)
 		require.Contains(t, w.bb.events(pinned), "message top secret")
