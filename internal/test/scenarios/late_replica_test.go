@@ -29,7 +29,7 @@ type lateReplica struct {
 	aa, bb   *worldtest.Region
 	amy, ben *worldtest.User
 	room     event.Conv
-	typo     event.ID // a message of amy's
+	typo     event.ID // a message of amy's; only for a recording
 }
 
 // lateReplicaConfig adds a database to a world, and has its logs trim texts soon.
@@ -45,27 +45,21 @@ func lateReplicaConfig(t *testing.T, cfg worldtest.Config) worldtest.Config {
 	return cfg
 }
 
-// newLateReplica returns once bb's partition has the room's history.
-func newLateReplica(w *world, database string) *lateReplica {
-	r := &lateReplica{World: w.World, t: w.t, database: database, aa: w.Region("aa"), bb: w.Region("bb")}
-	ann := r.aa.SignIn("ann")
-	r.amy, r.ben = r.aa.SignIn("amy"), r.bb.SignIn("ben")
-	r.room = r.amy.CreateRoom("tea", ann)
-	ann.Say(r.room, "by ann")
-	r.amy.Say(r.room, "by amy")
-	r.typo = r.amy.Say(r.room, "typo")
-
-	require.NoError(w.t, r.amy.Add(w.ctx, r.room, "ben"))
-	r.waitForRows("by ann", "by amy", "typo")
-	time.Sleep(15 * time.Second) // virtual time, in which the logs trim the texts
-	return r
-}
-
 // withLateReplica runs a test in virtual time, once bb's log and partition have the room's history.
 func withLateReplica(t *testing.T, test func(*testing.T, *lateReplica)) {
 	cfg := lateReplicaConfig(t, worldtest.Config{})
 	run(t, cfg, func(t *testing.T, w *world) {
-		r := newLateReplica(w, cfg.Database)
+		r := &lateReplica{World: w.World, t: t, database: cfg.Database, aa: w.Region("aa"), bb: w.Region("bb")}
+		ann := r.aa.SignIn("ann")
+		r.amy, r.ben = r.aa.SignIn("amy"), r.bb.SignIn("ben")
+		r.room = r.amy.CreateRoom("tea", ann)
+		ann.Say(r.room, "by ann")
+		r.amy.Say(r.room, "by amy")
+		r.amy.Say(r.room, "typo")
+
+		require.NoError(t, r.amy.Add(t.Context(), r.room, "ben"))
+		r.waitForRows("by ann", "by amy", "typo")
+		time.Sleep(15 * time.Second) // virtual time, in which the logs trim the texts
 		require.Empty(t, w.bb.view(r.room).HistoryStart)
 		test(t, r)
 	})
@@ -120,10 +114,10 @@ func (r *lateReplica) waitForRows(want ...string) {
 	})
 }
 
-func (r *lateReplica) erase(user string, onlyCount bool) {
+func (r *lateReplica) erase(user string) {
 	r.t.Helper()
 	r.WaitLinked()
-	result, err := r.bb.Admin().Erase(r.t.Context(), admin.EraseRequest{User: user, OnlyCount: onlyCount})
+	result, err := r.bb.Admin().Erase(r.t.Context(), admin.EraseRequest{User: user})
 	require.NoError(r.t, err)
 	require.Empty(r.t, result.Error)
 }
@@ -168,7 +162,7 @@ func TestLateReplicaOutlastsItsHistoryRegion(t *testing.T) {
 		r.remove(r.bb, admin.RemovalRequest{Lost: true})
 		r.requireHistory("by ann", "by amy", "typo")
 
-		r.erase("ann", false)
+		r.erase("ann")
 		r.waitForRows("", "by amy", "typo")
 		r.bb.Destroy()
 		r.bb.Start()
@@ -188,7 +182,7 @@ func TestRemovalKeepsRowsWhoseBackfillIsWaiting(t *testing.T) {
 func TestUpgradeAppliesPastDeletionsToAFormerReplica(t *testing.T) {
 	withRecordedReplica(t, "v7-former-replica", worldtest.Config{}, func(_ *testing.T, r *lateReplica) {
 		r.waitForRows("", "by amy", "")
-		r.erase("amy", false)
+		r.erase("amy")
 		r.waitForRows("", "", "")
 	})
 }

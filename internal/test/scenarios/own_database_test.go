@@ -41,33 +41,23 @@ func withInstallation(t *testing.T, cfg worldtest.Config, test func(*testing.T, 
 }
 
 func newInstallation(t *testing.T, server *storetest.Server, cfg worldtest.Config) *installation {
-	cfg = installationConfig(t, server, cfg)
+	if cfg.Regions == nil {
+		cfg.Regions = []string{"aa"}
+	}
+	cfg.Database = server.Database(t)
+	cfg.Configure = func(c *config.Config) { c.Log.Keep = 2 * time.Second }
 	x := &installation{world: newWorld(t, cfg), server: server, database: cfg.Database}
 	if cfg.Recording != "" {
 		x.room = x.recordedRoom("tea").id
 		return x
 	}
 
-	x.fill()
-	return x
-}
-
-func installationConfig(t *testing.T, server *storetest.Server, cfg worldtest.Config) worldtest.Config {
-	if cfg.Regions == nil {
-		cfg.Regions = []string{"aa"}
-	}
-	cfg.Database = server.Database(t)
-	cfg.Configure = func(c *config.Config) { c.Log.Keep = 2 * time.Second }
-	return cfg
-}
-
-// fill writes ann's room, and waits until the commit log has trimmed it.
-func (x *installation) fill() {
 	x.room = x.aa.user("ann").CreateRoom("tea")
 	for _, text := range trimmedTexts {
 		x.aa.user("ann").Say(x.room, text)
 	}
 	time.Sleep(10 * time.Second) // virtual time
+	return x
 }
 
 // emptyDatabase returns a database that has only the schema.

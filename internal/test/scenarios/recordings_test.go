@@ -21,9 +21,9 @@ func withRecording(name string, cfg worldtest.Config) worldtest.Config {
 
 // recordedNames has the IDs and tokens in a recording, by the names in testdata/README.md.
 type recordedNames struct {
-	Rooms    map[string]event.Conv `json:"rooms,omitempty"`
-	Messages map[string]event.ID   `json:"messages,omitempty"`
-	Tokens   map[string]string     `json:"tokens,omitempty"`
+	Rooms    map[string]event.Conv `json:"rooms"`
+	Messages map[string]event.ID   `json:"messages"`
+	Tokens   map[string]string     `json:"tokens"`
 }
 
 // recorded returns the IDs and tokens in the world's recording.
