@@ -2348,7 +2348,6 @@ components:
         properties:
           region: { type: string }
           why: { type: string }
-          again: { type: boolean, description: The command must be repeated }
     admin.account:
       type: object
       properties:
@@ -2361,7 +2360,6 @@ components:
         upto: { type: string, format: date-time, description: Later tokens are valid }
         pending: { $ref: '#/components/schemas/admin.pending' }
         unknown: { type: boolean, description: No region knows the user }
-        bots: { type: array, items: { type: string }, description: "The user's bots whose tokens stay valid, before entry version 5" }
         remains:
           type: object
           description: What is left of a person's access
@@ -2377,7 +2375,6 @@ components:
       properties:
         events: { type: integer, format: int64, description: 'The messages that were deleted, or would be' }
         error: { type: string, description: Why the erasure is incomplete. Repeat it }
-        still_active: { type: boolean, description: The user couldn't be deactivated }
     problem:
       type: object
       required: [title, status, detail, code]

@@ -205,15 +205,6 @@ test('the keyboard alone deactivates a user, but not by pressing Enter twice', a
   await alice.person.leave();
 });
 
-test('a sign-out that a region will never apply says to repeat it', async () => {
-  const alice = await open({ revoke: { pending: [{ region: 'ap-south', why: 'earlier version', again: true }] } });
-  await alice.go('Users');
-  await alice.act('bob', 'Sign out everywhere…');
-  await alice.answer('Sign out');
-  await alice.sees('Do this again after an operator has finalized the upgrade.');
-  await alice.person.leave();
-});
-
 test('each action sends its command once it is confirmed', async () => {
   const alice = await open();
   for (const [section, subject, action, label, route, body, result] of [

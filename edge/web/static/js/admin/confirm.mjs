@@ -22,8 +22,7 @@ import { button } from './parts.mjs';
 /**
  * @typedef {object} Result
  * @property {string} [message] says that the command has succeeded
- * @property {{region: string, why: string, again?: boolean}[]} [pending] the regions that haven't applied it. If again
- *   is set, the region won't catch up by itself
+ * @property {{region: string, why: string}[]} [pending] the regions that haven't applied it
  * @property {Question} [next] the dialog that follows
  */
 
@@ -78,7 +77,6 @@ function report(admin, { message = '', pending = [] }) {
   const box = dialog('Not applied everywhere yet',
     h('p', {}, message, ' These regions don’t have the change yet:'),
     h('ul', { class: 'banner' }, pending.map(({ region, why }) => h('li', {}, h('strong', {}, region), `: ${why}`))),
-    pending.some(({ again }) => again) && h('p', {}, 'Do this again after an operator has finalized the upgrade.'),
     button('OK', () => box.close(), 'primary'));
   box.classList.add('question');
 }

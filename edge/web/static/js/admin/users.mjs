@@ -229,11 +229,11 @@ function erase(admin, user, onChange) {
     isDestructive: true,
     typed: user,
     async run() {
-      const { error, still_active: isActive } = await admin.send('erase', { user });
-      if (!isActive) onChange({ deactivated: true, online: false, bots: 0 });
+      const { error } = await admin.send('erase', { user });
+      onChange({ deactivated: true, online: false, bots: 0 });
       if (error) throw new Error(`Some of their content hasn’t been erased yet. Try again later. (${error})`);
       onChange({ name: '', administrator: false, storage_bytes: undefined });
-      return { message: `${user} was erased${isActive ? ', but can sign in until the upgrade is finalized' : ''}.` };
+      return { message: `${user} was erased.` };
     },
   });
 }
