@@ -106,12 +106,6 @@ test('a room and its threads don’t wait for each other’s uploads', async () 
   assert.equal((await a.socket.answer('send', sent(4))).text, 'a reply');
 });
 
-test('an earlier version finds a failed message that still names its files', async () => {
-  const { a, key } = await uploading();
-  const { state, files } = a.store.get(`unsent.alice/${key}`);
-  assert.deepEqual([state, files.map(({ id }) => id)], ['failed', [undefined]]);
-});
-
 test('canceling in another tab ends the upload', async () => {
   const { a, b, key, methods } = await uploading();
   b.client.discard(key);

@@ -5,7 +5,6 @@
 
 (() => {
   const KEY = 'parley.reloads';
-  const EARLIER_KEY = 'parley.reloaded'; // with it, this script's earlier versions don't reload
   const RELOAD_DELAYS = [0, 250, 500, 1000, 2000, 4000, 8000, 8000]; // ms
   const ROUND_DELAYS = [0, 50, 100, 200, 400]; // ms, by the number of rounds in a row that got no file
   const FILE_TIMEOUT = 60_000; // ms
@@ -77,7 +76,6 @@
   function saveCount(count) {
     try {
       sessionStorage.setItem(KEY, count);
-      sessionStorage.removeItem(EARLIER_KEY);
       return true;
     } catch {
       return false; // without a count, the page could reload forever

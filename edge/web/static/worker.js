@@ -98,7 +98,7 @@ async function keep(response) {
   const cache = await caches.open(CACHE);
   const known = (await cache.keys()).map(({ url }) => new URL(url).pathname);
   if (!names.every((name, i) => found[i] && known.includes(name))) throw new Error('a file of the page is missing');
-  await Promise.all(FIXED.map((name) => store(name))); // an earlier version may answer 404, which isn't stored
+  await Promise.all(FIXED.map((name) => store(name)));
   await cache.put('/', response);
   const [version] = names[0].match(/\/s\/[0-9a-f]{20}\//);
   const outdated = known.filter((name) => name.startsWith('/s/') && !name.startsWith(version));
@@ -150,8 +150,8 @@ async function store(path) {
   return response;
 }
 
-// A push message has a call that rings, a conversation with unread messages, a silent replacement for a deleted message,
-// or, from an earlier version, a conversation that the user has read.
+// A push message has a call that rings, a conversation with unread messages, or a silent replacement for a
+// deleted message.
 addEventListener('push', (event) => {
   const content = event.data.json();
   event.waitUntil(handlePush(content));
@@ -184,7 +184,7 @@ async function handlePush(content) {
  * @returns {Promise<{isOutdated?: boolean, isBacklog?: boolean}>}
  */
 async function noteOrder({ conv, order, call, silent }) {
-  if (!order) return {}; // from an earlier version
+  if (!order) return {}; // an earlier version has left it with the push service
   return navigator.locks.request(ORDERS, async () => {
     const cache = await caches.open(ORDERS);
     const at = Date.now();
@@ -266,12 +266,8 @@ async function ring({ conv, event, title = 'Parley', text = t('Incoming call') }
   return { runOut };
 }
 
-async function show({ conv, read, title, from, text, event, message_key: key, thread, count, call, silent = false }, isBacklog) {
+async function show({ conv, title, from, text, event, message_key: key, thread, count, call, silent = false }, isBacklog) {
   const shown = await Promise.race([listShown({ tag: conv }), after(TURN, [])]);
-  if (read) {
-    for (const notification of shown) notification.close();
-    return;
-  }
   if (silent && shown.some(({ data }) => data.ringsUntil > Date.now())) return; // the ring has replaced the deleted text
   const body = bodyOf({ title, from, text, thread, count, call });
   const icon = await iconUrl();

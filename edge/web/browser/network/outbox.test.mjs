@@ -92,7 +92,7 @@ test('a slow upload shows its progress, and is sent in order from another room',
 
 test('an upload can be canceled, and a reload keeps the text of one in a thread', async () => {
   const conv = await enterRoom('Lost');
-  await assert.rejects(api.say(conv, 'as an earlier version would retry it', { files: [{}] }));
+  await assert.rejects(api.say(conv, 'with a file that isn’t uploaded', { files: [{}] }));
   await stallUploads(alice);
   await attach(alice);
   await alice.send('canceled');

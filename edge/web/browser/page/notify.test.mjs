@@ -116,9 +116,7 @@ test('a pushed notification replaces the former one of its conversation, and clo
     return (await navigator.locks.request('notifications', () => worker.getNotifications()))[0]?.silent;
   })));
   assert.deepEqual(await shown(), ['Parley: 3 new messages']);
-  await push({ conv, read: true });
-  await eventually(async () => assert.deepEqual(await shown(), []));
-  await push({ conv: rooms[0], count: 1 }); // another tag: the browser may still be closing the first
+  await push({ conv, count: 1, order: 'c' });
   await eventually(async () => assert.deepEqual(await shown(), ['Parley: New message']));
   await page.reload(); // the conversation has nothing unread
   await eventually(async () => assert.deepEqual(await shown(), []));

@@ -208,8 +208,8 @@ export class Attachments {
 export const needsFiles = ({ files, hasLostFiles }) => Boolean(hasLostFiles) || lacksFiles({ files });
 
 /**
- * Returns the fields of a message that waits for uploads. The server refuses files without IDs, so not even an earlier
- * version can send the text alone.
+ * Returns the fields of a message that waits for uploads. The server refuses files without IDs, so the text can't
+ * go out alone.
  * @param {string} batch
  * @param {Upload[]} uploads
  */

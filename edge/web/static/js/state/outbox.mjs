@@ -173,9 +173,7 @@ export class Outbox {
 
   #keep(item) {
     if (this.#removed.has(item)) return;
-    // A tab of an earlier version sends all that hasn't failed.
-    const state = item.state === 'uploading' ? 'failed' : item.state;
-    this.storeOf(item.conv).set(this.#name(item.key), { ...item, state });
+    this.storeOf(item.conv).set(this.#name(item.key), item);
   }
 
   /** Changes an item that isn't under way, unless it has left the outbox. Its wait begins anew. */
