@@ -19,7 +19,7 @@ export class Scripted {
     this.conversations = new Map();
     this.sessions = new Set();
     this.ts = 0;
-    this.pushKey = undefined; // with one, it has notifications
+    this.pushKey = undefined; // with one, it has push notifications
     this.zones = undefined; // to which rooms can be pinned
     this.notified = new Map(); // user -> their settings
     this.profiles = new Map(); // user -> the fields that they have set
@@ -27,7 +27,7 @@ export class Scripted {
     this.unreachable = []; // regions that don't answer for the directory of rooms
     this.gate = null; // a promise that pages of history wait for
     this.pages = []; // the current pages that it has sent
-    this.findsMembers = true; // false for a server that ignores the conv of a find
+    this.findsMembers = true; // false if it forbids that, as for a participant
     this.hasCurrentPages = true; // false for a region that isn't upgraded
   }
 
@@ -219,7 +219,8 @@ export class Scripted {
         answer({ t: 'ok' });
         break;
       case 'find': {
-        if (conv && this.findsMembers) {
+        if (conv) {
+          if (!this.findsMembers) throw refusal('forbidden', 'no search here');
           answer(this.#findMembers(conv, frame));
           break;
         }
@@ -237,6 +238,9 @@ export class Scripted {
       case 'add': this.#join(conv, session.user, frame.users); answer({ t: 'ok' }); break;
       case 'remove': this.remove(session.user, conv.id, frame.users); answer({ t: 'ok' }); break;
       case 'block': case 'unblock': conv.settings.blocked = t === 'block'; answer({ t: 'ok' }); break;
+      case 'activity': answer({ t, items: [] }); break;
+      case 'blocks': answer({ t }); break;
+      case 'threads': answer({ t, threads: [] }); break;
       case 'invitations': answer({ t: 'invitations', invitations: [] }); break;
       case 'list_bots': answer({ t: 'bots', bots: [] }); break;
       case 'room_bots': answer({ t: 'bots', bots: conv.bots ?? [] }); break;
@@ -317,7 +321,6 @@ export class Scripted {
 
   // notify changes the settings for conversations and notifications, tells all devices of the user, and returns them.
   #notify(user, { conv, level, favourite, marked_unread: marked, ref, saved, email, email_code, ...others }) {
-    if (!this.pushKey) throw refusal('unsupported', 'no notifications here');
     const settings = this.notified.get(user) ?? { convs: {}, favourites: [], marked_unread: [], changed: 0 }; // with an email, which may be empty, the server sends some
     this.notified.set(user, settings);
     for (const [name, on] of [['favourites', favourite], ['marked_unread', marked]]) {

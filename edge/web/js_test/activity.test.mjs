@@ -105,15 +105,12 @@ test('marking an entry as read moves the mark of its thread, and not that of the
   assert.deepEqual(t.socket.take('mark'), []);
 });
 
-test('an incomplete list is requested again, and a server without activity is left alone', async () => {
+test('an incomplete list is requested again', async () => {
   const t = await Tab.start();
-  assert.equal(t.client.activity.isSupported, false);
   await t.time.pass(250);
   await t.socket.answer('activity', page([], { incomplete: true }));
-  assert.equal(t.client.activity.isSupported, true);
   await passAnsweringPings(t, 30);
-  await t.socket.answer('activity', { t: 'error', code: 'unsupported', message: 'no' });
-  assert.equal(t.client.activity.isSupported, false);
+  await t.socket.answer('activity', page([]));
   await passAnsweringPings(t, 30);
   assert.deepEqual(t.socket.take('activity'), []);
 });

@@ -135,15 +135,6 @@ test('a profile that a search has changed is drawn', async () => {
   assert.deepEqual([t.client.profiles.name('bob'), changes], ['Robert', 1]);
 });
 
-test('stored settings leave the screen if the server has none', async () => {
-  const t = await Tab.start();
-  let changes = 0;
-  t.client.on.changed = () => { changes++; };
-  const loading = t.client.notify.load();
-  await t.socket.answer('notify', { t: 'error', code: 'unsupported', message: 'unknown' });
-  assert.deepEqual([await loading, changes], [false, 1]);
-});
-
 test('unread threads are drawn although a later list is due', async () => {
   const t = await Tab.start({ conversations: [room()] });
   await t.socket.frame({ t: 'conversation', ...room() });

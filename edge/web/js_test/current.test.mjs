@@ -428,7 +428,6 @@ for (const [read, after] of [[201, 202], [100, 100]]) {
     await room.serve();
     const counted = { ...thread.mark.counted, replies: 100, more: true };
     Object.assign(thread.mark, { following: true, read: new Map([[US, read]]), counted });
-    room.client.threads.isSupported = true;
 
     const items = itemsOf(thread.log.all);
     thread.look(items, items.filter((item) => item.event.seq <= 202).map(({ id }) => id));
@@ -445,7 +444,6 @@ test('dismissing the replies above a linked one leaves the later ones unread', a
   const thread = new Thread(room.client, room.c, ref, `${US}/202`);
   await room.serve();
   Object.assign(thread.mark, { following: true, read: new Map([[US, 100]]) });
-  room.client.threads.isSupported = true;
 
   thread.dismiss(itemsOf(thread.log.all), room.events[194]);
   assert.equal(thread.mark.read.get(US), 195);
@@ -460,7 +458,6 @@ test('dismissing replies covers a region that has none among the loaded ones', a
   const thread = new Thread(room.client, room.c, ref);
   await room.serve();
   Object.assign(thread.mark, { following: true, read: new Map([[US, 1]]) });
-  room.client.threads.isSupported = true;
 
   thread.dismiss(itemsOf(thread.log.all), room.events[490]);
   assert.deepEqual(thread.mark.read, new Map([[US, 490], [EU, 1]]));

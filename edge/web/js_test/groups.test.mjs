@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { explain } from '../static/js/shared/errors.mjs';
 import { badgeOf } from '../static/js/state/badges.mjs';
 import { peerOf } from '../static/js/state/calls.mjs';
 import { Conversation } from '../static/js/state/conversation.mjs';
@@ -32,12 +31,4 @@ test('the archive keeps a group, and an encrypted room never passes for one', ()
   assert.equal(new Conversation(new Conversation(group()).record(10)).title('alice'), 'bob, carol');
   const id = '00000000-0000-e000-8000-000000000000';
   assert.equal(new Conversation(group({ id })).direct, false);
-});
-
-test('a server without groups is explained, with what to do instead', () => {
-  const request = { t: 'create', kind: 'group' };
-  assert.match(explain({ code: 'unsupported' }, request), /Enter a room name/);
-  const message = 'kind: "group": want "dm" or "room"';
-  assert.match(explain({ code: 'bad_request', message }, request), /Enter a room name/);
-  assert.match(explain({ code: 'bad_request', message: 'members: too short' }, request), /Check the names/);
 });

@@ -76,7 +76,7 @@ for (const [what, inRoom, inDirectory, want] of [
   ['mentions a member beyond the first page', found('alex', 'kim'), found('kim'), ['kim']],
   ['mentions nobody if he is no member', found('alex'), found('kim'), undefined],
   ['mentions nobody if nobody has that name', found('alex'), found(), undefined],
-  ['mentions nobody with an earlier server', { ...found('kim'), conv: undefined }, found('kim'), undefined],
+  ['mentions nobody if that is forbidden', { t: 'error', code: 'forbidden', message: '' }, found('kim'), undefined],
   ['mentions nobody if the search fails', { t: 'error', code: 'unavailable', message: '' }, found(), undefined],
 ]) {
   test(`"@Alex Kim" ${what}`, async () => {

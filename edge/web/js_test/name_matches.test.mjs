@@ -18,7 +18,7 @@ for (const [what, name, directory, users, message] of [
     const members = ['region', name];
     const failed = t.client.create({ kind: 'group', members }).catch((error) => nameMatches(t.client, error, members));
     await t.socket.answer('create', {
-      t: 'error', code: 'unavailable', reason: 'name', message: `Can't look up "${name}" in a region.`,
+      t: 'error', code: 'unavailable', reason: 'name', message: 'no', text_args: { name },
     });
     await t.socket.answer('find', directory);
 
@@ -36,7 +36,7 @@ test('a name of several words matches the fellow members who have all of them', 
   t.conv.listed = [{ user: 'bob' }, { user: 'cd' }];
   t.client.profiles.known.set('bob', { name: 'Bob Diaz' }).set('cd', { name: 'Carol M. Díaz' });
 
-  const matches = nameMatches(t.client, { reason: 'name', message: 'Can\'t look up "Carol Diaz".' }, ['Carol Diaz']);
+  const matches = nameMatches(t.client, { reason: 'name', text_args: { name: 'Carol Diaz' } }, ['Carol Diaz']);
   await t.socket.answer('find', found());
   assert.deepEqual((await matches).people.map(({ user }) => user), ['cd']);
 });

@@ -71,25 +71,10 @@ test('the bots of a room are read past empty pages', async () => {
   assert.deepEqual(await listing, [{ user: 'bob:ci' }]);
 });
 
-test('with an earlier server, users list and revoke their own bots, and never a namesake', async () => {
+test('a bot that also works in other rooms is only removed from this one', async () => {
   const t = await Tab.start();
-  const listing = listBots(t.client, CONV);
-  await t.socket.answer('room_bots', UNSUPPORTED);
-  const bots = [['ci', [CONV]], ['both', [CONV, 'other']], ['away', ['other']]]
-    .map(([name, convs]) => ({ name, user: `alice:${name}`, convs }));
-  await t.socket.answer('list_bots', { t: 'bots', bots });
-  const [ci, both, ...rest] = await listing;
-  assert.deepEqual([ci.shared, both.shared, rest], [false, true, []]);
-
-  revokeBot(t.client, CONV, ci);
-  await t.socket.answer('revoke_bot', UNSUPPORTED);
-  assert.equal((await t.socket.answer('remove_bot', { t: 'ok' })).name, 'ci');
-  revokeBot(t.client, CONV, both);
+  revokeBot(t.client, CONV, { name: 'both', user: 'alice:both', shared: true });
   assert.deepEqual((await t.socket.answer('remove', { t: 'ok' })).users, ['alice:both']);
-  const refused = assert.rejects(revokeBot(t.client, CONV, { name: 'ci', user: 'bob:ci' }));
-  await t.socket.answer('revoke_bot', UNSUPPORTED);
-  await refused;
-  assert.deepEqual(t.socket.take('remove_bot'), []);
 });
 
 test('the token of a new bot is returned even if its display name can’t be saved', async (context) => {

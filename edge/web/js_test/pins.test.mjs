@@ -21,6 +21,6 @@ test('the pinned messages are read page by page, and again when they change', as
   await t.socket.answer('pins', page([one]));
   assert.deepEqual(ids(), [`${US}/1`]);
   await t.socket.frame(event(US, 6, 60, { kind: 'unpin', text: `${US}/1` }));
-  await t.socket.answer('pins', { t: 'error', code: 'unsupported', message: 'no' });
-  assert.equal(t.client.pins.may(t.conv), false, 'an earlier version of the server has none');
+  await t.socket.answer('pins', page([]));
+  assert.deepEqual(ids(), []);
 });

@@ -16,16 +16,6 @@ test('names are requested together when they are needed, and once', async () => 
   assert.deepEqual(t.socket.take('users'), []);
 });
 
-test('a server without profiles is asked once on each connection', async () => {
-  const t = await Tab.start();
-  t.client.profiles.name('bob');
-  await t.time.pass(30);
-  await t.socket.answer('users', { t: 'error', code: 'unsupported', message: 't: unknown' });
-  t.client.profiles.name('carol');
-  await t.time.pass(30);
-  assert.deepEqual([t.client.profiles.isSupported, t.socket.take('users')], [false, []]);
-});
-
 test('a bot stays a bot when its profile changes', async () => {
   const t = await Tab.start();
   const { profiles } = t.client;

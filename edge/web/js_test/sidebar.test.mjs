@@ -28,7 +28,7 @@ test('a badge counts mentions and direct messages, and other unread conversation
     ['direct messages', direct('c', { unread: { messages: 3, mentions: 1 } }), {}, '3', true],
     ['muted direct messages', direct('c', { unread: { messages: 3 } }), muted, '', false],
     ['many direct messages', direct('c', { unread: { messages: 200, more: true } }), {}, '99+', true],
-    ['a server without counts', direct('c', { unread: undefined }), {}, '1+', true],
+    ['a frame without counts', direct('c', { unread: undefined }), {}, '1+', true],
   ]) {
     const { client } = await start([frame], settings);
     const badge = badgeOf(client, client.get('c'));
@@ -46,6 +46,7 @@ test('followed threads count like their conversation, and are bold wherever they
   ]) {
     const { client, socket } = await start([frame], { convs: { c: level } });
     const thread = { conv: 'c', root: `${US}/1`, following: true, unread: 3, mentions };
+    Object.assign(thread, { unread_in_thread: 3, mentions_in_thread: mentions });
     await socket.answer('threads', { t: 'threads', threads: [thread] });
     const { text, isBold, hasMention } = badgeOf(client, client.get('c'));
     assert.deepEqual([text, isBold, hasMention], want, name);

@@ -136,7 +136,7 @@ test('a part without credentials is repeated when it stalls, and can be canceled
   assert.ok(parts[1].aborted);
 });
 
-for (const [what, token, probes] of [['an older node', 'cookie:alice', 0], ['a gateway', 't', 1]]) {
+for (const [what, token, probes] of [['a tokenless session', 'cookie:alice', 0], ['a gateway', 't', 1]]) {
   test(`an upload that needs the cookie of ${what} waits for a blocked connection instead of failing`, async (t) => {
     const { time, upload } = uploadOnBlockedConnection(t, token, () => new Response('', { status: 401 }));
     await passSeconds(time, 60);

@@ -38,14 +38,6 @@ async function open(head) {
 const page = (t, events, thread) => (
   t.socket.answer('history', { t: 'page', conv: CONV, current: true, events, threads: [{ root: ROOT, ...thread }] }));
 
-test('a reply counts if an earlier server has it in the summary of a page, but not in the first message', async () => {
-  const t = await open(`${US}:4`);
-  const last = reply(US, 5, 50);
-  await t.socket.frame(last);
-  await page(t, [event(US, 3, 30, { replies: 1 })], { replies: 2, last_reply: previewOf(last) });
-  assert.equal(repliesOf(t), 2);
-});
-
 test('a reply that is deleted while its page is read doesn’t stand in for one that the page leaves out', async () => {
   const t = await open(`${US}:5`);
   const thread = { replies: 1, last_reply: previewOf(reply(US, 4, 40)) };

@@ -14,7 +14,9 @@ const ROOT = `${US}/3`;
 const root = () => event(US, 3, 30);
 const reply = (origin, seq, ts, more) => event(origin, seq, ts, { ref: ROOT, in_thread: true, ...more });
 const change = (kind, seq, ref, text) => event(US, seq, 100 + seq, { kind, ref, thread: ROOT, text });
-const followed = (more) => ({ conv: CONV, root: ROOT, following: true, ...more });
+const inThread = ({ unread, mentions, unread_in_room: inRoom } = {}) => (
+  inRoom ? {} : { unread_in_thread: unread, mentions_in_thread: mentions });
+const followed = (more) => ({ conv: CONV, root: ROOT, following: true, ...inThread(more), ...more });
 const shown = ({ conv: { log } }) => roomItems(itemsOf(log.events), !log.ahead);
 const unread = (t) => t.client.threads.unreadOf(t.conv, ROOT);
 
@@ -130,27 +132,34 @@ test('a followed thread counts its replies, each once, and only mentions by name
 });
 
 test('a reply that the server has counted for the room and for its thread is one on the badge', async () => {
-  for (const [unread, last, expected] of [
-    [{ messages: 1 }, 5, 1], // it is in the room
-    [{ messages: 2, in_threads: 1 }, 5, 2], // it stays in its thread, and the room has another message
-    [{ messages: 1 }, 4, 2], // likewise, and the room was read past it
+  for (const [unread, inRoom, expected] of [
+    [{ messages: 1 }, 1, 1], // it is in the room
+    [{ messages: 2, in_threads: 1 }, 0, 2], // it stays in its thread, and the room has another message
+    [{ messages: 1 }, 0, 2], // likewise, and the room was read past it
   ]) {
     const t = await Tab.start({ conversations: [conversation({ head: `${US}:6`, read: `${US}:4`, unread })] });
-    const threads = [followed({ unread: 1, last_reply: { id: `${US}/${last}`, ts: 50 } })];
+    const threads = [followed({ unread: 1, unread_in_room: inRoom, last_reply: { id: `${US}/5`, ts: 50 } })];
     await t.socket.answer('threads', { t: 'threads', threads });
     assert.equal(t.client.countsOf(t.conv).messages, expected);
   }
   const t = await start();
   await t.socket.frame(event(US, 4, 40, { ref: ROOT, mentions: ['alice'] }));
-  await synced(t, followed({ unread: 1, mentions: 1, last_reply: { id: `${US}/4`, ts: 40 } }));
+  await synced(t, followed({ unread: 1, unread_in_room: 1, mentions: 1, last_reply: { id: `${US}/4`, ts: 40 } }));
   assert.deepEqual(t.client.countsOf(t.conv), { messages: 1, mentions: 1, more: false });
+});
+
+test('the unread replies that an earlier version has stored count without their split', async () => {
+  const t = await Tab.start({ conversations: [conversation({ read: `${US}:3` })] });
+  const counts = { replies: 2, mentions: 1, more: false };
+  t.conv.restore({ cursor: `${US}:3`, threads: [[ROOT, { following: true, unread: counts, read: '' }]] });
+  assert.deepEqual(t.client.threads.totalOf(t.conv), { replies: 2, mentions: 1 });
 });
 
 test('a thread that was counted before the room’s mark was sent is counted again', async () => {
   const t = await start();
   await t.socket.frame(event(US, 4, 40, { ref: ROOT }));
   t.client.markRead(t.conv);
-  await synced(t, followed({ unread: 1 }));
+  await synced(t, followed({ unread: 1, unread_in_room: 1 }));
   await t.time.pass(500);
   await synced(t);
   assert.equal(unread(t), 0);
@@ -239,27 +248,16 @@ test('unread replies above the loaded ones hold back the mark', async () => {
   assert.equal(thread.hasUnloaded(itemsOf(thread.log.events)), false);
 });
 
-test('a reply shows in the room if the server has put it there, and a refused one as a notice', async () => {
+test('a sent reply stays in its thread, and a refused one shows as a notice', async () => {
   const t = await start();
   await t.open([root()]);
   t.client.send(CONV, { text: 'mine', ref: ROOT, inThread: true });
   const sent = await t.socket.answer('send', { t: 'sent', conv: CONV, origin: US, seq: 4, ts: 40, n: 0 });
   assert.deepEqual([sent.in_thread, shown(t).length], [true, 1]);
-  await t.socket.frame(event(US, 4, 40, { from: 'alice', key: sent.key, ref: ROOT }));
-  assert.equal(shown(t).length, 2);
   t.client.send(CONV, { text: 'refused', ref: ROOT, inThread: true });
   await t.socket.answer('send', { t: 'error', code: 'forbidden', message: 'no' });
   const items = roomItems(itemsOf([root(), unsentEvent(t.client.outbox.items[0], 'alice')]), true);
   assert.deepEqual(items.map(({ type, replies }) => [type, replies]), [['message', 0], ['failed', undefined]]);
-});
-
-test('a server without threads is asked again once it sends a reply that stays in one', async () => {
-  const t = await Tab.start();
-  await t.socket.answer('threads', { t: 'error', code: 'unsupported', message: 'no' });
-  assert.deepEqual([t.client.threads.isSupported, t.notices], [false, []]);
-  await t.socket.frame(reply(US, 4, 40));
-  await t.socket.answer('threads', { t: 'threads', threads: [followed({ unread: 1 })] });
-  assert.deepEqual([t.client.threads.isSupported, unread(t)], [true, 1]);
 });
 
 test('a long thread doesn’t push the room’s messages out of memory or out of the archive', async () => {

@@ -119,10 +119,6 @@ test('the view says when it is incomplete, has failed or is offline', async () =
   alice.cut();
   await page.getByText('Activity will update when you’re back online.').waitFor();
   assert.equal(await rows.count(), 1);
-  world.response = { t: 'error', code: 'unsupported', message: 'unknown frame type' };
-  alice.mend();
-  await alice.conv('Launch').waitFor();
-  assert.equal(await page.locator('.side-link', { hasText: 'Activity' }).isVisible(), false, 'an earlier server has no activity');
   await alice.leave();
 });
 

@@ -178,6 +178,7 @@ test('replies to a message are a thread beside the conversation, and a deleted m
   const asked = send('bob', 'Which day?');
   await alice.choose('Threads');
   await alice.act('Which day?', 'Reply in thread');
+  await beside.getByRole('checkbox').check(); // also send it to the room
   await page.getByRole('textbox', { name: 'Reply' }).fill('Friday');
   await page.getByRole('textbox', { name: 'Reply' }).press('Enter');
   await beside.getByText('Friday', { exact: true }).waitFor();

@@ -7,7 +7,6 @@ import { eventually, PHONE } from '../person.mjs';
 import { idOf, open, room, stay, world } from '../shared.mjs';
 import { PAGE } from '../world.mjs';
 
-world.pushKey = 'none'; // so that it stores settings
 const alice = await stay('alice');
 const { page, field } = alice;
 

@@ -21,7 +21,6 @@ const idOf = ({ origin, seq }) => `${origin}/${seq}`;
 /** Returns a new server, and functions that create alice's conversations there. */
 function team() {
   const world = new Scripted(Object.fromEntries(['alice', ...OTHERS].map((user, i) => [user, REGIONS[i % 3]])));
-  world.pushKey = 'key'; // with one, it keeps favorites
   const handle = ({ id }) => ({
     id,
     send: (from, text, more) => world.send(from, id, { text, ...more }),

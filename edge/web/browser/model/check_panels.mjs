@@ -108,7 +108,6 @@ export function* checkActivity(s, { client }) {
   const { count, more } = activity.unread;
   const least = rowsFor(client, unreadActivity).filter((row) => row.least > 0).length;
   const most = rowsFor(client, [...unreadActivity, ...hails]).filter((row) => row.most > 0).length;
-  yield* equal('activity is supported', activity.isSupported, true);
   yield* between('unread activity', count, more ? 0 : least, most);
   if (more) yield* between('activity behind a minimum', unreadActivity.length, COUNTED, Infinity);
 

@@ -1,4 +1,4 @@
-// What lies between a browser and its node: delays, losses, and a node that is slow, busy or of an earlier version.
+// What lies between a browser and its node: delays, losses, and a node that is slow or busy.
 
 import assert from 'node:assert/strict';
 
@@ -39,8 +39,6 @@ export class Network {
   availableSince = 0;
   /** The code of the error with which all reads fail for good, if they do. */
   failure = '';
-  /** @type {Set<string>} the requests that the node doesn't know, as in an earlier release */
-  unknown = new Set();
   /** The most conversations, pins or threads that the node lists at a time. */
   listed = Infinity;
   /** Whether the region pages by messages in their current state, and offers `sync`. */
@@ -101,8 +99,7 @@ export class Network {
   /** Returns the response with which the node refuses a request, or nothing. */
   refuse({ t, id, ...fields }) {
     const isRead = READS.has(t) && (t !== 'notify' || Object.keys(fields).length === 0);
-    const failure = this.unknown.has(t) ? 'unsupported' : isRead && this.failure;
-    if (failure) return { t: 'error', re: id, code: failure, message: 'never' };
+    if (isRead && this.failure) return { t: 'error', re: id, code: this.failure, message: 'never' };
 
     const lacksOld = this.lacksOld && (fields.forward || (t === 'history' && fields.message));
     if (lacksOld) return { ...OLD_UNAVAILABLE, re: id };

@@ -6,8 +6,6 @@ import { anyRow, EMOJI } from './picks.mjs';
 import { closeOtherTabs, enterRoom } from './places.mjs';
 import { ME, OWNER } from './scenario.mjs';
 
-const LATER_FEATURES = ['activity', 'blocks', 'notify', 'pins', 'search', 'thread', 'threads', 'users'];
-
 /** Has the node fail all reads. Each view must say so without asking again, and load when the user retries. */
 async function failedReads(s) {
   const { info: { id: conv }, standing } = await enterRoom(s);
@@ -44,40 +42,6 @@ async function failedReads(s) {
   client.search.look('');
   directory.search(null);
   tab.draw();
-}
-
-/** Has the user mute a room on a node that lacks later features. Its upgrade must bring them, and take that over. */
-async function earlierRelease(s) {
-  closeOtherTabs(s);
-  const { info: { id: conv } } = await enterRoom(s);
-  await s.ask(s.device, { t: 'notify', conv, level: 'default' });
-  s.network.unknown = new Set(LATER_FEATURES);
-  await s.reload();
-  await s.settle();
-  const { client } = s.tab;
-  s.tab.open(conv);
-  client.search.look('w');
-  await s.settle();
-
-  const { activity, notify, pins, profiles, search, threads } = client;
-  const parts = [activity, pins, profiles, search, threads];
-  const support = () => [s.tab.hasSettings, ...parts.map(({ isSupported }) => isSupported)];
-  s.expect('features before the upgrade', support(), Array(6).fill(false));
-  s.expect('toasts', s.tab.notices, []);
-  const sentBefore = s.network.sent.length;
-  await s.world.pass(11_000);
-  s.expect('repeated requests', s.network.sent.slice(sentBefore).filter(({ t }) => LATER_FEATURES.includes(t)), []);
-
-  search.look('');
-  notify.mute(s.tab.c, true);
-  s.expect('muted in this browser', [notify.isMuted(s.tab.c), notify.level(s.tab.c)], [true, 'mentions']);
-
-  s.setOnline(false);
-  s.network.unknown.clear();
-  await s.world.pass(1000);
-  await s.check();
-  s.expect('features after the upgrade', support(), Array(6).fill(true));
-  s.expect('muted on the server', [s.account.settings.convs[conv], client.store.names('muted.')], ['mentions', []]);
 }
 
 /** Has the user write offline to a room from which she is removed. The next page must still show what she wrote. */
@@ -176,7 +140,6 @@ function refusedFiles(s) {
 /** @type {import('./picks.mjs').Steps} */
 export const ERRORS = {
   failedReads: [0.34, failedReads],
-  earlierRelease: [0.34, earlierRelease],
   stranded: [0.34, stranded],
   awaitedForward: [0.34, awaitedForward],
   repeatedDeletion: [0.34, repeatedDeletion],

@@ -97,8 +97,8 @@ async function manyPeople(s) {
 
   const typed = user.slice(0, 2).toUpperCase();
   const offer = (error) => s.world.until(nameMatches(s.tab.client, error, ['other', typed]));
-  s.expect('offer after another error', await offer({ message: `"${typed}"` }), null);
-  const { people, message } = await offer({ reason: 'name', message: `can't look up "${typed}"` });
+  s.expect('offer after another error', await offer({ text_args: { name: typed } }), null);
+  const { people, message } = await offer({ reason: 'name', text_args: { name: typed } });
   s.expect('offered', people.some((person) => person.user === user), true);
   s.report(includes('offer', message, typed, 'Select'));
   s.tab.draw();

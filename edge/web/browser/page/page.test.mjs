@@ -72,6 +72,7 @@ test('messages outside the view notify once, and those of muted rooms only if th
   await page.locator('.me').click();
   await page.getByRole('tab', { name: 'Notifications' }).click();
   await page.getByRole('checkbox', { name: 'Notifications' }).check();
+  await page.getByRole('combobox', { name: 'Notify me about' }).selectOption('All messages');
   await page.keyboard.press('Escape');
   room('Elsewhere');
   await alice.choose('Elsewhere');
@@ -80,6 +81,7 @@ test('messages outside the view notify once, and those of muted rooms only if th
   assert.match(await page.locator('link[rel="icon"]').getAttribute('href'), /^data:image\/png/);
   await alice.choose('Alerts');
   await page.getByRole('button', { name: 'Mute' }).click();
+  await page.getByRole('menuitem', { name: 'Mentions only' }).click();
   await alice.choose('Elsewhere');
   const title = await page.title();
   send('bob', 'nobody hears this');
@@ -207,8 +209,8 @@ test('everything can be done with the keyboard', async () => {
   await alice.choose('Keys');
   await alice.receives('message 30');
   await check(page, 'a conversation');
-  const stops = (await order(page, 16)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
-  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Details$/, /^Messages$/, /^Message$/, /^Bold$/, /^Insert emoji$/];
+  const stops = (await order(page, 17)).filter((stop) => !/^(Turn on|No thanks)$/.test(stop)); // without the offer of notifications, which may be decided
+  const want = [/^Browse rooms$/, /^New conversation$/, /^Search people, rooms, and messages$/, /^Activity$/, /Keys/, /^More options for Keys$/, /alice/, /^Search this conversation$/, /^Mute$/, /^Members$/, /^Details$/, /^Messages$/, /^Message$/, /^Bold$/, /^Insert emoji$/];
   want.forEach((stop, i) => assert.match(stops[i], stop));
   const focused = () => page.evaluate(() => document.activeElement.querySelector('.bubble > p')?.innerText ?? document.activeElement.getAttribute('aria-label'));
   const press = async (key, want) => {

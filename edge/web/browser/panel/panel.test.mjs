@@ -151,7 +151,7 @@ test('the members of a large room are paged and searched', async () => {
   const { id } = world.create('alice', { kind: 'room', name: 'Everyone', members });
   await alice.choose('Everyone');
   await alice.details('Members');
-  world.findsMembers = false; // as on an earlier server
+  world.findsMembers = false; // as for a participant
   await panel.getByRole('searchbox').fill('USER34');
   await panel.getByText('No match among the first 200 members').waitFor();
   await button('Show more', panel).click();
@@ -220,7 +220,6 @@ test('the settings keep what was typed in another section', async () => {
 for (const [where, options] of Object.entries({ desk: WIDE, phone: PHONE })) {
   test(`every tab and section is accessible on a ${where}`, async () => {
     furnished(`Release on a ${where}`);
-    world.pushKey = 'key';
     const owner = await open('alice', options);
     const look = async (name) => {
       if (options.isMobile) await touch(owner.page, name);

@@ -8,8 +8,6 @@ import { Scripted } from '../scripted.mjs';
 const rootOf = ({ thread, ref }) => thread ?? ref;
 
 export class Threaded extends Scripted {
-  /** Whether it knows the frames of threads. */
-  hasThreads = true;
   #marks = new Map();
 
   markOf(user, conv, root) {
@@ -24,11 +22,11 @@ export class Threaded extends Scripted {
       ...options,
       send: (frame) => {
         if (frame.t === 'welcome') ({ user } = frame);
-        send(this.hasThreads ? this.#extend(user, frame) : frame);
+        send(this.#extend(user, frame));
       },
     });
     const receive = (frame) => {
-      const answer = this.hasThreads && this.#answer(user, frame);
+      const answer = this.#answer(user, frame);
       if (answer) send({ re: frame.id, ...answer });
       else session.receive(frame);
     };
@@ -58,7 +56,10 @@ export class Threaded extends Scripted {
     const { following, read } = this.markOf(user, conv, root);
     const unread = events.filter((e) => e.kind === 'message' && rootOf(e) === root && e.from !== user
       && !Cursor.has(Cursor.parse(read), e) && (e.in_thread || !Cursor.has(Cursor.parse(reads.get(user)), e)));
-    return { conv, ...summaryOf(events, root), following, read, unread: following ? unread.length : 0 };
+    const counted = following ? unread : [];
+    const inThread = counted.filter((e) => e.in_thread).length;
+    const counts = { unread: counted.length, unread_in_thread: inThread, unread_in_room: counted.length - inThread };
+    return { conv, ...summaryOf(events, root), following, read, ...counts };
   }
 
   #answer(user, { t, conv, root, thread, follow, upto, before, since, around, limit }) {

@@ -286,14 +286,3 @@ test('on a phone, a thread covers the room without reading it, and Back closes i
   await page.goBack();
   await panel.waitFor({ state: 'detached' });
 });
-
-test('with a server that has no marks for threads, replies go to the room', async (t) => {
-  const prepare = ({ world }) => { world.hasThreads = false; };
-  const { alice, panel, field, inRoom } = await start(t, { author: 'bob', prepare });
-  await alice.choose('Launch');
-  await alice.act('Which day?', 'Reply in thread');
-  await field.fill('Friday');
-  await field.press('Enter');
-  await eventually(async () => assert.deepEqual(await inRoom(), ['Which day?', 'Friday']));
-  assert.equal(await panel.getByRole('checkbox').or(button(panel, /ollow/)).count(), 0);
-});

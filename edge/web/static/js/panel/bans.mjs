@@ -22,7 +22,7 @@ export function bans(client, c) {
   /** @type {Lookup<Ban>} */
   const lookup = new Lookup(client, async (_, after) => {
     const page = await client.request({ t: 'bans', conv: c.id, after }).catch((error) => {
-      if (error.code !== 'unsupported' && error.code !== 'lost') throw error; // the member list reports the latter
+      if (error.code !== 'lost') throw error; // the member list reports that
       return { bans: [] };
     });
     return { results: page.bans, next: page.more ? page.bans.at(-1).user : undefined };

@@ -23,25 +23,19 @@ const PROFILE_TIMEOUT = 5000; // ms
 export const creatorOf = ({ user }) => user.slice(0, user.lastIndexOf(':'));
 
 /**
- * Returns the bots in a room. A server without `room_bots` tells only of the user's own.
+ * Returns the bots in a room.
  * @param {Client} client
  * @param {string} conv
  * @returns {Promise<Bot[]>}
  */
 export async function listBots(client, conv) {
   const all = [];
-  try {
-    for (let after; ;) {
-      const { bots, next } = await client.request({ t: 'room_bots', conv, after });
-      all.push(...bots);
-      if (!next) return all;
-      after = next;
-    }
-  } catch (error) {
-    if (/** @type {{code?: string}} */ (error).code !== 'unsupported') throw error;
+  for (let after; ;) {
+    const { bots, next } = await client.request({ t: 'room_bots', conv, after });
+    all.push(...bots);
+    if (!next) return all;
+    after = next;
   }
-  return (await ownBots(client)).filter(({ convs }) => convs?.includes(conv))
-    .map((bot) => ({ ...bot, shared: bot.convs?.length !== 1 }));
 }
 
 /**
@@ -78,10 +72,7 @@ export async function revokeBot(client, conv, bot) {
     await client.remove(conv, [bot.user]);
     return;
   }
-  await client.request({ t: 'revoke_bot', conv, user: bot.user }).catch((error) => {
-    if (error.code !== 'unsupported' || creatorOf(bot) !== client.me) throw error;
-    return client.request({ t: 'remove_bot', name: bot.name });
-  });
+  await client.request({ t: 'revoke_bot', conv, user: bot.user });
 }
 
 /**

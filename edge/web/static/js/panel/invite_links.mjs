@@ -14,13 +14,12 @@ import { twice } from '../dialogs/controls.mjs';
 /** @typedef {{token: string, url: string, uses: number, used?: number, expires: number}} Invitation */
 
 /**
- * Returns the section of the Members tab that creates, copies and revokes links. It is hidden on a server without them.
+ * Returns the section of the Members tab that creates, copies and revokes links.
  * @param {Client} client
  * @param {Conversation} c
  * @returns {Tab}
  */
 export function inviteLinks(client, c) {
-  let isSupported = true;
   const list = h('ul', { class: 'links' });
   const status = h('p', { class: 'hint', role: 'status' });
   const problem = h('p', { class: 'problem', role: 'alert' });
@@ -66,10 +65,7 @@ export function inviteLinks(client, c) {
 
   return {
     el,
-    update: () => { el.hidden = !isSupported || !c.isActive; },
-    load: () => load().catch((error) => { // the member list reports what else goes wrong
-      isSupported = error.code !== 'unsupported';
-      client.on.changed();
-    }),
+    update: () => { el.hidden = !c.isActive; },
+    load: () => load().catch(() => {}), // the member list reports what goes wrong
   };
 }

@@ -48,7 +48,7 @@ export function pinsTab(client, c, on) {
     el: h('div', {}, list, none, offline, h('div', { class: 'list-end' }, status)),
     update() {
       const isOnline = client.connection.state === 'online';
-      const missing = isOnline && client.pins.isSupported ? describeMissing(c) : '';
+      const missing = isOnline ? describeMissing(c) : '';
       client.pins.retryMissing(c);
 
       setText(status, missing);

@@ -80,7 +80,7 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
     }
   });
   const sound = toggle(t('Sound'), t('Play a sound for new messages.'), settings.get('sound') === 'on', (on) => settings.set('sound', on ? 'on' : 'off'));
-  const which = client.notify.settings ? notifications(client) : toggle(t('Mentions only'), t('In rooms, get notified only when someone mentions you.'), settings.get('alerts') === 'mentions', (on) => settings.set('alerts', on ? 'mentions' : 'all'));
+  const which = client.notify.settings && notifications(client);
   const refusal = h('p', { class: 'problem', role: 'alert' });
   const leave = (everywhere) => async () => {
     refusal.textContent = '';
@@ -95,7 +95,7 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
     h('p', { class: 'hint' }, hint), h('button', { class: 'secondary', type: 'button', onclick }, label));
   const offline = h('p', { class: 'hint' }, t('You can edit your profile when you’re back online.'));
   const box = sectioned(t('Settings'), {
-    Profile: client.profiles.isSupported && [connection.state === 'online' ? profile(client) : offline],
+    Profile: [connection.state === 'online' ? profile(client) : offline],
     Notifications: [notify, sound, problem, which],
     Calls: calls && [calls],
     Appearance: [

@@ -39,7 +39,6 @@ const TOO_MANY_PEOPLE = t('You can add up to 200 people at a time. Remove some n
 const CHECK_NAMES = t('Check the names, or pick people from the suggestions.');
 const NOT_A_MEMBER = t('You’re no longer a member of this conversation. Ask a member to add you back.');
 const MESSAGE_GONE = t('The message was deleted, or you no longer have access to it.');
-const NO_GROUPS = t('Group messages aren’t available until Parley is upgraded. Enter a room name to create a room.');
 const RECOVERING = t('This room is being restored. Try again in a few minutes.');
 
 /** The actions that a room's zone or a ban can forbid. Only the server knows the cause. */
@@ -93,11 +92,7 @@ const BY_ACTION = {
   history: { not_found: t('The messages are no longer available.') },
   create: {
     not_found: ({ members = [] }, message) => unknownUser(members, message),
-    bad_request: (request, message, worded) => {
-      const isUnknownKind = request.kind === 'group' && message.startsWith('kind: '); // to an earlier server
-      return isUnknownKind ? NO_GROUPS : worded || CHECK_NAMES;
-    },
-    unsupported: ({ kind }) => (kind === 'group' ? NO_GROUPS : GENERAL.unsupported),
+    bad_request: serverSentenceOr(CHECK_NAMES),
     too_large: TOO_MANY_PEOPLE,
   },
   add: {

@@ -93,7 +93,7 @@ export function rich(english, values) {
 /**
  * Translates a sentence that the server has worded.
  * @param {string} english
- * @param {string} [id] its text ID, which earlier servers don't send
+ * @param {string} [id] its text ID, if it has one
  * @param {Values} [values]
  */
 export function fromServer(english, id = '', values = {}) {

@@ -72,16 +72,6 @@ export class Activity {
     client.onFrame('mark', this.#onMark.bind(this));
   }
 
-  /** Whether the server lists activity. Until it has answered, this is what it said last time. */
-  get isSupported() {
-    const { error, isLoaded } = this.#unread;
-    return error?.code !== 'unsupported' && (isLoaded || Boolean(error) || this.#client.store.get(this.#kept) === true);
-  }
-
-  get #kept() {
-    return `conversations.${this.#client.me}/activity`;
-  }
-
   /** The number of unread rows, and whether there may be more. */
   get unread() {
     const count = this.rowsOf(this.#unread).filter((row) => row.unread > 0).length;
@@ -320,7 +310,6 @@ export class Activity {
     await Promise.all(feeds.map((feed) => feed.refresh()));
     this.#ruleOut(reactions);
     for (const event of reactions) this.#unsure.delete(`${event.conv} ${idOf(event)}`);
-    client.store.set(this.#kept, this.isSupported || null);
-    if (this.isSupported && feeds.some((feed) => feed.error || feed.isIncomplete)) this.#refreshIn(RETRY);
+    if (feeds.some((feed) => feed.error || feed.isIncomplete)) this.#refreshIn(RETRY);
   }
 }

@@ -28,7 +28,7 @@ export function badgeOf(client, c) {
   const { messages, mentions, more } = client.countsOf(c);
   const isMuted = notify.isMuted(c);
   const countsAll = c.direct && !isMuted;
-  const count = countsAll ? Math.max(1, messages) : mentions; // an old server says only that there are some
+  const count = countsAll ? Math.max(1, messages) : mentions; // it may only be known that there are some
   const isBold = isMarked || !isMuted || count > 0 || (hasReplies && notify.level(c) !== 'none');
   return { count, text: few(count, countsAll && more), isBold, hasMention: mentions > 0 };
 }

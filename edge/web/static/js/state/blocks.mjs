@@ -68,7 +68,7 @@ export class Blocks {
   async #load(number) {
     const client = this.#client;
     const { users = [], incomplete = false } = await client.request({ t: 'blocks' })
-      .catch(({ code }) => ({ incomplete: code !== 'unsupported' }));
+      .catch(() => ({ incomplete: true }));
     if (number !== this.#requests) return;
     this.isKnownEmpty = !incomplete && users.length === 0;
     const all = incomplete ? [...new Set([...this.#users, ...users])] : users;

@@ -133,7 +133,7 @@ export class Conversation {
     this.hiddenUpto = frame.hidden_upto && Cursor.parse(frame.hidden_upto); // see isHidden
     this.role = role; // this user's, in a room
     this.kind = !this.isEncrypted ? kind : this.id[14] === 'd' ? 'dm' : 'room'; // the server can't change an ID
-    this.isGroup = Boolean(frame.group) && !this.isEncrypted; // its kind is 'room', for earlier clients
+    this.isGroup = Boolean(frame.group) && !this.isEncrypted; // its kind is 'room'
     this.name = name;
     this.topic = topic;
     this.zone = zone; // to which the room is pinned

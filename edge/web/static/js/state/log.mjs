@@ -159,9 +159,6 @@ export class Log {
     const known = held[at];
     if (known && idOf(known) === idOf(event)) {
       if (known.took === undefined) Object.assign(known, { took: event.took, own: event.own });
-      if (known.hasGuessedPlace) {
-        Object.assign(known, { in_thread: event.in_thread, hasGuessedPlace: event.hasGuessedPlace });
-      }
       if (known.hasGuessedFiles) Object.assign(known, { files: event.files, hasGuessedFiles: event.hasGuessedFiles });
     } else {
       held.splice(at, 0, event);

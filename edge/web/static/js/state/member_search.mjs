@@ -55,15 +55,15 @@ export class MemberSearch {
 
     const found = this.#foundIn(c);
     const frame = { t: 'find', conv: c.id, text: text.slice(0, MAX_TEXT).replace(/\p{Cs}/u, ''), limit: LIMIT };
-    const { conv, users = [], members = [], incomplete } = await this.#client.request(frame).catch((error) => {
-      if (error.code !== 'forbidden' && error.code !== 'unsupported') throw error;
-      return {};
+    const response = await this.#client.request(frame).catch((error) => {
+      if (error.code !== 'forbidden') throw error;
     });
-    if (!conv) { // an earlier server has searched its directory
+    if (!response) {
       this.#isSupported = false;
       return null;
     }
 
+    const { users = [], members = [], incomplete } = response;
     this.#client.profiles.learn(users);
     for (const member of members) found.members.set(member.user, member);
     const key = keyOf(text);

@@ -18,10 +18,8 @@ const MOST = 8; // people offered
  * @param {string[]} names in that request
  * @returns {Promise<{name: string, people: Person[], message: string} | null>}
  */
-export async function nameMatches(client, { reason, message, text_args: args }, names) {
-  // A message without arguments is from an earlier server, and so in English.
-  const isNamed = (/** @type {string} */ typed) => (args ? typed === args.name : message.includes(`"${typed}"`));
-  const name = reason === 'name' && names.find(isNamed);
+export async function nameMatches(client, { reason, text_args: args }, names) {
+  const name = reason === 'name' && names.find((typed) => typed === args?.name);
   if (!name) return null;
 
   /** @type {Person[]} */

@@ -1,5 +1,5 @@
 // Notify has the user's settings for conversations: which of them are favourites or marked as unread, and which messages notify. The
-// server keeps them for all devices of the user. With a server that has none, this browser keeps which conversations are muted.
+// server keeps them for all devices of the user.
 
 import { requestPatiently } from './retries.mjs';
 
@@ -21,20 +21,21 @@ export class Notify {
     this.settings ??= this.client.store.get(this.#kept);
   }
 
-  // load requests the settings. The server takes over what this browser has kept. It returns whether the server has notifications.
+  // load requests the settings. The server takes over what earlier versions have muted in this browser.
+  // It returns whether there are settings.
   async load() {
     const { client } = this;
     try {
       this.#take(await requestPatiently(client, { t: 'notify' }));
       client.on.changed();
-      for (const name of client.store.names(this.#name(''))) {
-        const conv = name.slice(this.#name('').length);
+      const muted = `muted.${client.me}/`;
+      for (const name of client.store.names(muted)) {
+        const conv = name.slice(muted.length);
         if (!this.settings.convs[conv]) await this.change({ conv, level: 'mentions' }).catch((error) => { if (error.code !== 'not_found') throw error; });
         client.store.set(name, null);
       }
-    } catch (error) {
-      if (error.code === 'unsupported' && this.changed === 0) this.settings = null; // otherwise the next connection takes this up again
-      client.on.changed();
+    } catch {
+      // The next connection takes this up again.
     }
     return this.settings !== null;
   }
@@ -92,22 +93,19 @@ export class Notify {
     await this.change({ conv: c.id, marked_unread: on, ref }).catch((error) => { if (on) this.client.on.notice(error.message); });
   }
 
-  // level is "all", "mentions" or "none". rooms is the level of rooms in this browser.
-  level(c, rooms = 'all') {
-    const { settings } = this;
-    if (settings) return settings.convs[c.id] ?? this.general(c);
-    return this.isMuted(c) ? 'mentions' : c.direct ? 'all' : rooms;
+  // level is "all", "mentions" or "none".
+  level(c) {
+    return this.settings?.convs[c.id] ?? this.general(c);
   }
 
-  // general is the level of c without one of its own, with a server that has notifications.
+  // general is the level of c without one of its own.
   general(c) {
-    return this.settings.level ?? (c.direct ? 'all' : 'mentions');
+    return this.settings?.level ?? (c.direct ? 'all' : 'mentions');
   }
 
   // isMuted reports whether the user has chosen to be notified of less than all messages of c.
   isMuted(c) {
-    if (this.settings) return (this.settings.convs[c.id] ?? 'all') !== 'all';
-    return this.client.store.get(this.#name(c.id)) !== null;
+    return (this.settings?.convs[c.id] ?? 'all') !== 'all';
   }
 
   // isQuiet reports whether the user has quiet hours at a time.
@@ -116,16 +114,6 @@ export class Notify {
     if (!from) return false;
     const now = new Intl.DateTimeFormat('en-GB', { timeZone: zone, hour: '2-digit', minute: '2-digit' }).format(date);
     return from < to ? from <= now && now < to : from <= now || now < to;
-  }
-
-  // mute is for servers without notifications.
-  mute(c, on) {
-    this.client.store.set(this.#name(c.id), on || null);
-    this.client.on.changed();
-  }
-
-  #name(id) {
-    return `muted.${this.client.me}/${id}`;
   }
 
   get #kept() {

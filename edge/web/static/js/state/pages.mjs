@@ -277,9 +277,8 @@ export class Pages {
     const isReported = c.blockedJump !== null;
     const absent = { outcome: c.member && c.hasArrived(id) ? 'gone' : 'failed' };
     try {
-      const { events: [event, ...others] } = await this.client.request(frame);
+      const { events: [event] } = await this.client.request(frame);
       if (!event || c.hasExpired(event)) return absent;
-      if (others.length > 0) return { outcome: 'failed' }; // an earlier server sends a page
       if (event.in_thread) return { outcome: 'reply', event };
 
       const isHeld = c.log.events.some((held) => idOf(held) === idOf(event)); // the link has named a duplicate

@@ -8,9 +8,7 @@ const MOST = 100; // pinned messages in a conversation
 export class Pins {
   constructor(client) {
     this.client = client;
-    this.isSupported = true; // until the server refuses
     client.onFrame('welcome', () => {
-      this.isSupported = true;
       const c = client.get(client.open);
       if (c) this.load(c);
     });
@@ -27,7 +25,7 @@ export class Pins {
 
   // may reports whether the user may change the pinned messages of c.
   may(c) {
-    return this.isSupported && c.isActive && (!c.isAnnouncement || c.isOwned);
+    return c.isActive && (!c.isAnnouncement || c.isOwned);
   }
 
   has(c, id) {
@@ -47,7 +45,7 @@ export class Pins {
   // load asks for the pinned messages of c, the latest pinned first.
   async load(c, { skipsUnavailable = true } = {}) {
     const { client } = this;
-    if (!this.isSupported || !c.member || client.connection.state !== 'online') return;
+    if (!c.member || client.connection.state !== 'online') return;
     const turn = c.pinsAsked = (c.pinsAsked ?? 0) + 1;
     const found = new Map();
     const skipped = new Set();
@@ -71,10 +69,7 @@ export class Pins {
     } catch (error) {
       if (turn !== c.pinsAsked) return;
       if (skipsUnavailable) c.skippedPins = null;
-      if (error.code === 'unsupported') {
-        this.isSupported = false;
-        client.retries.settle(c.pinsRetry);
-      } else if (error.code !== 'lost') client.retries.postpone(c.pinsRetry, error);
+      if (error.code !== 'lost') client.retries.postpone(c.pinsRetry, error);
     } finally {
       unsubscribe();
     }

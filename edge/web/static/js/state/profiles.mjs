@@ -42,7 +42,6 @@ export class Profiles {
     this.#date = env.date;
     this.members = new MemberSearch(client);
     this.canSetStatus = false; // and a time zone
-    this.isSupported = true; // until the server refuses
     this.known = new Map(); // user -> {name, picture, bot?, deactivated?}
     this.asked = new Map(); // user whose profile was requested on this connection -> local time
     this.waiting = new Set(); // users whose profile is to be requested
@@ -62,7 +61,6 @@ export class Profiles {
       for (const user of text.split(' ')) if (!this.known.get(user)?.name) joined.add(user);
     });
     client.onFrame('welcome', () => {
-      this.isSupported = true;
       this.asked.clear(); // changes can have been missed
       for (const author of this.#authors.values()) author.isStale = true;
       this.#askForShown();
@@ -91,7 +89,7 @@ export class Profiles {
   of(user) {
     const { client } = this;
     if (user && client.connection.state !== 'online') this.#shownOffline.add(user);
-    else if (user && this.isSupported && !this.asked.has(user)) {
+    else if (user && !this.asked.has(user)) {
       this.asked.set(user, client.now());
       if (this.waiting.size === 0) client.after(() => this.#ask(), TOGETHER);
       this.waiting.add(user);
@@ -277,8 +275,7 @@ export class Profiles {
       this.#keep();
       this.client.on.changed();
     } catch (error) {
-      if (error.code === 'unsupported') this.isSupported = false;
-      else if (error.code !== 'lost') for (const user of users) this.known.get(user) ?? this.known.set(user, { name: '', picture: '' });
+      if (error.code !== 'lost') for (const user of users) this.known.get(user) ?? this.known.set(user, { name: '', picture: '' });
     }
   }
 

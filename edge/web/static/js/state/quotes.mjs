@@ -153,7 +153,7 @@ export class Quotes {
       const { events, authors } = await this.#client.request({ t: 'history', conv, message: id });
       this.#client.profiles.noteAuthors({ conv, events, authors });
       await this.#client.directory.find(conv);
-      entry.event = events.length === 1 && events[0].kind === 'message' ? events[0] : null; // an earlier server sends a page
+      entry.event = events[0]?.kind === 'message' ? events[0] : null;
     } catch (error) {
       entry.event = /** @type {{code: string}} */ (error).code === 'not_found' ? null : undefined; // it may be deleted
       if (entry.event === undefined) this.#client.retries.postpone(retry, error);

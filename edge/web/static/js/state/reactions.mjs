@@ -281,7 +281,7 @@ export class Reactions {
   }
 
   /**
-   * Replaces the totals of a message. An earlier server has none.
+   * Replaces the totals of a message. The server has none if the reactions are too many.
    * @param {Conversation} c
    * @param {ChatEvent} message
    * @param {object} frame

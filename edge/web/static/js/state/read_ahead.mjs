@@ -53,7 +53,7 @@ export class ReadAhead {
     const id = idOf(event);
     const root = rootOf(event);
     const tried = this.#triedIn(c);
-    if (!threads.isSupported || tried.has(id) || tried.size >= MOST) return;
+    if (tried.has(id) || tried.size >= MOST) return;
     if (root && (connection.state !== 'online' || this.#mayPassUnseen(c, root, event))) return;
 
     tried.set(id, event);

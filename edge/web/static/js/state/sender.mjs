@@ -75,7 +75,6 @@ export class Sender {
       event.took = client.outbox.acknowledge(said.key, event);
       client.encrypted.screen({ conv: said.conv, events: [event] });
       if (files) event.hasGuessedFiles = true; // until the server's event brings their types and sizes
-      if (said.in_thread) event.hasGuessedPlace = true; // a server of an earlier version posts it in the room
       const c = client.get(said.conv);
       if (c) {
         c.log.put(event);

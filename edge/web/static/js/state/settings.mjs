@@ -14,7 +14,6 @@ const VALUES = {
   regions: ['one', 'several'], // what the server last said; with one, nothing mentions regions or delivery times
   notify: ['ask', 'off', 'on'], // desktop notifications
   sound: ['off', 'on'],
-  alerts: ['all', 'mentions'], // messages in rooms that notify
 };
 
 const root = document.documentElement;

@@ -101,15 +101,14 @@ export function attachSummaries(events, threads) {
 
 /**
  * Notes in the messages of a room's current page which replies the server has counted, and whether any are left out.
- * @param {{events: ChatEvent[], threads?: {root: string, replies?: number, last_reply?: Preview}[]}} page
+ * @param {{events: ChatEvent[], threads?: {root: string, last_reply?: Preview}[]}} page
  * @param {boolean} isFarBack whether the log doesn't take new replies
  */
 export function attachCounts({ events, threads = [] }, isFarBack) {
   const messages = events.filter(({ kind }) => kind === 'message');
   for (const root of messages.filter(({ ref }) => !ref)) {
     const id = idOf(root);
-    const { replies, last_reply: last } = threads.find((thread) => thread.root === id) ?? {};
-    if (replies) root.replies = replies; // an earlier server reads the message's count before the last reply
+    const { last_reply: last } = threads.find((thread) => thread.root === id) ?? {};
     root.counted = last && { id: last.id, ts: last.ts };
     root.lacksReplies = isFarBack || messages.filter((event) => rootOf(event) === id).length < (root.replies ?? 0);
   }

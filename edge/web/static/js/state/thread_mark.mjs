@@ -11,7 +11,7 @@ import { idOf } from './log.mjs';
  * @property {number} replies
  * @property {number} mentions
  * @property {boolean} more whether counting stopped early
- * @property {{replies: number, mentions: number}} [inThread] the part that isn't also in the room, if the server says
+ * @property {{replies: number, mentions: number}} [inThread] the part that isn't also in the room
  */
 
 /** @type {Counts} */
@@ -32,8 +32,6 @@ export class ThreadMark {
   awaitsRoom = false;
   /** @type {Position | undefined} the room's mark for which it was counted again; a later one may cross a count */
   roomMark;
-  /** Whether the room may count those replies as its own unread messages. */
-  mayBeInRoom = true;
   /** The unread replies that the server has counted. */
   counted = NOTHING;
   /** @type {Position} what `counted` covers */
@@ -64,6 +62,13 @@ export class ThreadMark {
     const { replies, mentions, more } = this.counted;
     const news = [...this.news.values()].filter((event) => !this.has(event));
     return { replies: replies + news.length, mentions: mentions + news.filter((e) => e.isMention).length, more };
+  }
+
+  /** The part of the unread replies that isn't also in the room. */
+  get inThread() {
+    const { replies, mentions } = this.counted.inThread ?? this.counted; // earlier versions didn't store that part
+    const news = [...this.news.values()].filter((event) => event.in_thread && !this.has(event));
+    return { replies: replies + news.length, mentions: mentions + news.filter((e) => e.isMention).length };
   }
 
   /**
@@ -160,13 +165,7 @@ export class ThreadMark {
 
   /** Returns what the archive keeps. */
   record() {
-    const { following, isUnsent, unread, counted } = this;
-    const known = counted.replies > 0 ? counted.inThread : NOTHING;
-    const news = [...this.news.values()].filter((event) => event.in_thread && !this.has(event));
-    const inThread = known && {
-      replies: known.replies + news.length,
-      mentions: known.mentions + news.filter(({ isMention }) => isMention).length,
-    };
+    const { following, isUnsent, unread, inThread } = this;
     return { following, isUnsent, unread: { ...unread, inThread }, read: Cursor.format(this.read) };
   }
 

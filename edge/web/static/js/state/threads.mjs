@@ -46,8 +46,6 @@ function covers(cursor, id) {
 
 export class Threads {
   #client;
-  /** False while the server has no marks for threads. Replies then go to the room. */
-  isSupported = true;
   /** @type {Map<string, Position>} by conversation. For later messages, the server has sent every change of a mark. */
   #heads = new Map();
   #turn = 0;
@@ -83,7 +81,7 @@ export class Threads {
    * @param {string} root
    */
   isKnown(c, root) {
-    if (!this.isSupported || c.threads.get(root)?.isCurrent) return true;
+    if (c.threads.get(root)?.isCurrent) return true;
     const heads = this.#heads.get(c.id);
     return heads !== undefined && !covers(heads, root);
   }
@@ -135,27 +133,17 @@ export class Threads {
   }
 
   /**
-   * Adds up the unread replies of a conversation, except those that it counts itself. An earlier server's count
-   * doesn't tell them apart, so it adds only as many as can't be in the room, or as the room has passed over.
+   * Adds up the unread replies of a conversation, except those that it counts itself.
    * @param {Conversation} c
    * @returns {{replies: number, mentions: number}}
    */
   totalOf(c) {
     const total = { replies: 0, mentions: 0 };
-    const unsure = { replies: 0, mentions: 0 };
     for (const root of this.unreadIn(c)) {
-      const mark = this.markOf(c, root);
-      const news = [...mark.news.values()].filter((event) => event.in_thread && !mark.has(event));
-      total.replies += news.length;
-      total.mentions += news.filter(({ isMention }) => isMention).length;
-      const known = mark.counted.inThread;
-      const sum = mark.mayBeInRoom && !known ? unsure : total;
-      sum.replies += (known ?? mark.counted).replies;
-      sum.mentions += (known ?? mark.counted).mentions;
+      const { replies, mentions } = this.markOf(c, root).inThread;
+      total.replies += replies;
+      total.mentions += mentions;
     }
-    const { total: room, hidden } = c.counter;
-    total.replies += Math.max(unsure.replies - room.messages, Math.min(unsure.replies, hidden.replies));
-    total.mentions += Math.max(unsure.mentions - room.mentions, Math.min(unsure.mentions, hidden.mentions));
     return total;
   }
 
@@ -195,7 +183,7 @@ export class Threads {
    */
   readTo(c, root, upto) {
     const mark = this.markOf(c, root);
-    if (!this.isSupported || Cursor.covers(mark.read, upto)) return;
+    if (Cursor.covers(mark.read, upto)) return;
     mark.read = Cursor.max(mark.read, upto);
     mark.isUnsent = true;
     this.#recount(c, root);
@@ -270,7 +258,6 @@ export class Threads {
    * @param {string} root
    */
   sync(c, root) {
-    if (!this.isSupported) return;
     if (this.#waiting.size === 0) this.#client.after(() => this.flush(), SYNC_AFTER);
     this.#waiting.set(this.markOf(c, root), { c, root });
   }
@@ -288,7 +275,7 @@ export class Threads {
    */
   async load(c, root) {
     const client = this.#client;
-    if (!this.isSupported || !c.member || client.connection.state !== 'online') return;
+    if (!c.member || client.connection.state !== 'online') return;
     const mark = this.markOf(c, root);
     const { read } = mark;
     const upto = mark.isUnsent ? Cursor.format(read) : undefined;
@@ -330,7 +317,6 @@ export class Threads {
   async #list() {
     const client = this.#client;
     const turn = ++this.#turn;
-    this.isSupported = true;
     const listed = [...client.conversations.values()].filter((c) => !c.stale);
     this.#heads = new Map(listed.map((c) => [c.id, Cursor.max(c.head, c.log.cursor)]));
     for (const [c, root, mark] of this.#all()) {
@@ -345,10 +331,7 @@ export class Threads {
       else if (isLatest) this.#listAfter(RETRY_AFTER);
     } catch (error) {
       const { code } = /** @type {{code: string}} */ (error);
-      if (code === 'unsupported') {
-        this.isSupported = false;
-        for (const [, , mark] of this.#all()) mark.following = false;
-      } else if (code !== 'lost') this.#listAfter(RETRY_AFTER);
+      if (code !== 'lost') this.#listAfter(RETRY_AFTER);
     }
     client.on.changed();
   }
@@ -420,12 +403,8 @@ export class Threads {
     Object.assign(mark, { following, isCurrent: true, stored, read: Cursor.max(mark.read, stored) });
     if (this.#recount(c, root) || isBehind) return;
 
-    const isSplit = Boolean(thread.unread_in_thread || thread.unread_in_room);
-    const counts = { replies: unread, mentions, more, inThread: isSplit ? inThread : undefined };
-    mark.count(counts, Cursor.max(c.head, c.log.cursor), last);
-    const isRoomBehind = c.isUnread || this.#client.marks.waiting.has(c);
-    mark.awaitsRoom = isSplit ? Boolean(thread.unread_in_room) : unread > 0 && isRoomBehind;
-    mark.mayBeInRoom = mark.awaitsRoom && !(last && covers(c.read, last.id));
+    mark.count({ replies: unread, mentions, more, inThread }, Cursor.max(c.head, c.log.cursor), last);
+    mark.awaitsRoom = Boolean(thread.unread_in_room);
 
     const own = crossed.filter((event) => rootOf(event) === root || (event.kind === 'delete' && !event.thread));
     const roomMark = this.#roomMarks.get(c);
@@ -471,7 +450,6 @@ export class Threads {
 
     const root = rootOf(event);
     if (!root || event.kind === 'reaction') return;
-    if (event.in_thread && !this.isSupported) this.#list(); // the region's upgrade was finalized
     const c = known ?? await this.#find(event.conv);
     if (!c) return;
     const mark = c.threads.get(root);

@@ -35,7 +35,7 @@ export class Unread {
     this.missesEdit = false; // an edit may have changed the numbers, so the server must count again
   }
 
-  // count sets the numbers from a frame of the server. A server of an earlier version does not send them. Then it is only known
+  // count sets the numbers from a frame of the server. If the frame has none, it is only known
   // whether there are unread messages.
   count({ kind, group, head, read, unread }) {
     this.isDirect = kind === 'dm' || Boolean(group);

@@ -68,7 +68,7 @@ export class ThreadView {
     this.composer = new ComposerView(client, store, {
       id: 'reply',
       label: tAs('noun', 'Reply'),
-      staysInThread: () => client.threads.isSupported && !this.alsoSend.checked,
+      staysInThread: () => !this.alsoSend.checked,
       sent: () => {
         this.alsoSend.checked = false;
         this.toEnd();
@@ -179,13 +179,11 @@ export class ThreadView {
   /** Draws what surrounds the replies. */
   #frame() {
     const { client, thread: { c, log, error, mark: { following, isCurrent } } } = this;
-    const { threads } = client;
     setText(this.where, client.title(c));
     this.where.classList.toggle('encrypted', c.isEncrypted);
-    this.follow.hidden = !threads.isSupported || !c.member || !(following || isCurrent);
+    this.follow.hidden = !c.member || !(following || isCurrent);
     setText(this.follow, following ? t('Unfollow') : t('Follow'));
     this.follow.title = following ? t('Turn off notifications for replies') : t('Get notified about new replies');
-    this.choice.hidden = !threads.isSupported;
     setText(this.choice.lastChild, alsoSendLabel(c));
     const isOnline = client.connection.state === 'online';
     const isWhole = log.loaded && !log.more;

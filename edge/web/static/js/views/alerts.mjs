@@ -58,7 +58,7 @@ export class Alerts {
   }
 
   #isDue(c, event) {
-    const level = this.client.notify.level(c, settings.get('alerts'));
+    const level = this.client.notify.level(c);
     const isAddressed = calls(event, this.client.me) || event.isHailed;
     return c.member && !event.in_thread && !c.reading.has(event) && !this.client.notify.isQuiet(new Date())
       && (level === 'all' || (level === 'mentions' && isAddressed));
@@ -68,7 +68,7 @@ export class Alerts {
   #isDueInThread(c, event) {
     const { me, notify: preferences, thread, threads } = this.client;
     const root = rootOf(event);
-    if (!root || !c.member || !threads.isSupported || !threads.isUnread(c, event)) return false;
+    if (!root || !c.member || !threads.isUnread(c, event)) return false;
     if (thread?.c === c && thread.seen.has(idOf(event))) return false;
     if (preferences.level(c) === 'none' || preferences.isQuiet(new Date())) return false;
     return Boolean(c.threads.get(root)?.following || event.mentions?.includes(me));

@@ -125,8 +125,7 @@ export class Actions {
       view.openThread && (canPost || item.replies > 0 || (can && item.root))
         && ['thread', item.replies > 0 || item.root ? t('View thread') : t('Reply in thread'),
           () => view.openThread(id)],
-      can && (item.text || item.files) && client.pins.isSupported
-        && ['forward', t('Forward…'), ask('forward', item)], // a server without pins does not forward either
+      can && (item.text || item.files) && ['forward', t('Forward…'), ask('forward', item)],
     ], [
       hasSettings && !isInThread && ['unread', t('Mark unread'), () => client.notify.markUnread(c, true, id)],
       hasSettings && this.#save(item),
@@ -165,7 +164,7 @@ export class Actions {
     const { client: { threads }, view: { conversation: c } } = this;
     const isFollowing = Boolean(c.threads.get(root)?.following);
     const label = isFollowing ? t('Unfollow thread') : t('Follow thread');
-    return threads.isSupported && [isFollowing ? 'bellOff' : 'bell', label, () => threads.follow(c, root, !isFollowing)];
+    return [isFollowing ? 'bellOff' : 'bell', label, () => threads.follow(c, root, !isFollowing)];
   }
 
   // pin is the entry that pins a message, or ends that.

@@ -19,7 +19,7 @@ export class ActivityLink {
   #badge = h('span', { class: 'dot number', 'aria-hidden': 'true' });
   #button = h('button', { class: 'side-link', type: 'button', onclick: () => this.open() },
     icon('inbox'), h('span', { class: 'side-link-title' }, t('Activity')), ' ', this.#badge);
-  el = h('div', { class: 'side-links', hidden: true }, this.#button);
+  el = h('div', { class: 'side-links' }, this.#button);
 
   /**
    * @param {Client} client
@@ -38,7 +38,6 @@ export class ActivityLink {
 
   /** Shows the view, with the focus. Where it fills the screen, the browser's Back closes it. */
   async open() {
-    if (!this.#client.activity.isSupported) return;
     try {
       const { ActivityView } = await this.#load();
       this.#view ??= new ActivityView(this.#client, this.#go, () => this.#leave());
@@ -79,15 +78,13 @@ export class ActivityLink {
   }
 
   update() {
-    const { isSupported, unread: { count, more } } = this.#client.activity;
+    const { count, more } = this.#client.activity.unread;
     const number = few(count, more);
-    this.el.hidden = !isSupported;
     this.#badge.hidden = !number;
     setText(this.#badge, number);
     this.#button.classList.toggle('unread', count > 0);
     this.#button.ariaLabel = number
       ? plural(count, 'Activity, {count} unread', 'Activity, {count} unread', { count: number }) : null;
-    if (!isSupported) this.close();
     if (this.isOpen) this.#view?.update();
   }
 }

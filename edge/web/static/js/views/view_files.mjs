@@ -37,7 +37,7 @@ export function picture(conv, file, url) {
     try {
       const original = await url(conv, file);
       const loaded = await decoded(isDecrypted(original) ? original : `${original}/thumbnail`)
-        .catch(() => decoded(original)); // an older node has none
+        .catch(() => decoded(original)); // the node may be unable to make one
       image.src = loaded.src;
       // Browsers differ in which orientations they apply.
       if (Math.sign(loaded.width - loaded.height) === -Math.sign(width - height)) fit(image, height, width);

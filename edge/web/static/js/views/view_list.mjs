@@ -119,7 +119,6 @@ export class ListView {
     const row = () => this.list.querySelector(`[data-conv="${id}"]`) ?? this.list;
     const isFavourite = notify.isFavourite(c);
     const favour = () => notify.change({ conv: c.id, favourite: !isFavourite }).catch((error) => client.on.notice(error.message));
-    const level = notify.settings ? t('Notifications…') : notify.isMuted(c) ? t('Unmute') : t('Mute');
     menu(row(), {
       name: client.title(c),
       groups: [[
@@ -127,7 +126,7 @@ export class ListView {
         client.isUnread(c) ? ['checkAll', t('Mark as read'), () => client.markRead(c)]
           : notify.settings && ['unread', t('Mark as unread'), () => notify.markUnread(c, true)],
       ], [
-        ['bell', level, () => chooseLevel(client, c, row())],
+        ['bell', t('Notifications…'), () => chooseLevel(client, c, row())],
         c.member && ['info', t('View details'), () => this.onDetails(c.id)],
       ]],
     });

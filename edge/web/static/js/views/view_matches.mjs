@@ -135,7 +135,7 @@ export class MatchesView {
  */
 function unlessDisabled(request) {
   return request.catch((error) => {
-    if (error.code !== 'forbidden' && error.code !== 'unsupported') throw error;
+    if (error.code !== 'forbidden') throw error;
     return { results: [] };
   });
 }

@@ -10,14 +10,10 @@ const DEFAULTS = {
   none: t('Use my default (nothing)'),
 };
 
-// chooseLevel asks which messages of c notify. A server without notifications leaves the choice between all and mentions to this browser.
+// chooseLevel asks which messages of c notify.
 export function chooseLevel(client, c, beside) {
   const { notify } = client;
-  if (!notify.settings) {
-    notify.mute(c, !notify.isMuted(c));
-    return;
-  }
-  const current = notify.settings.convs[c.id] ?? 'default';
+  const current = notify.settings?.convs[c.id] ?? 'default';
   const choose = (level) => notify.change({ conv: c.id, level }).catch((error) => client.on.notice(error.message));
   const levels = { default: DEFAULTS[notify.general(c)], ...LEVELS };
   const entries = Object.entries(levels).map(([level, label]) =>

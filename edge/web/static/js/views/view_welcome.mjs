@@ -102,7 +102,7 @@ export class WelcomeView {
     for (const c of shown) if (c.isCountStale) this.#recount(c);
     this.#rows.update(shown);
     this.#suggested.hidden = all.length === 0;
-    this.#profile.hidden = !profiles.isSupported || Boolean(name && picture);
+    this.#profile.hidden = Boolean(name && picture);
   }
 }
 
