@@ -28,7 +28,6 @@ export class Scripted {
     this.gate = null; // a promise that pages of history wait for
     this.pages = []; // the current pages that it has sent
     this.findsMembers = true; // false if it forbids that, as for a participant
-    this.hasCurrentPages = true; // false for a region that isn't upgraded
   }
 
   // connect begins a session; send takes frames to the page, close ends its socket.
@@ -263,7 +262,7 @@ export class Scripted {
           answer({ t: 'page', conv: conv.id, events: found.map((e) => ({ ...e, text: (latest ?? e).text })), more: false });
           break;
         }
-        if (frame.current && this.hasCurrentPages) {
+        if (frame.current) {
           const page = currentPage(conv.events, frame);
           const counted = frame.totals_only ? [frame.reactions] : page.more_reactions;
           page.reaction_totals = counted.map((message) => totalsOf(conv.events, message, session.user));
@@ -272,21 +271,9 @@ export class Scripted {
           else answer(page);
           break;
         }
-        if (frame.thread) {
-          answer({ t: 'page', conv: conv.id, events: conv.events.filter((e) => [`${e.origin}/${e.seq}`, e.ref].includes(frame.thread)), more: false });
-          break;
-        }
-        if (frame.after !== undefined) {
-          const have = parse(frame.after);
-          const rest = conv.events.filter((e) => e.seq > (have.get(e.origin) ?? 0));
-          answer({ t: 'page', conv: conv.id, events: rest.slice(0, frame.limit), more: rest.length > frame.limit });
-          break;
-        }
-        const upto = frame.before ? conv.events.findIndex((e) => `${e.origin}/${e.seq}` === frame.before) : conv.events.length;
-        const from = Math.max(0, upto - frame.limit);
-        const page = { t: 'page', conv: conv.id, events: conv.events.slice(from, upto), more: from > 0 };
-        if (this.gate) this.gate.then(() => answer(page));
-        else answer(page);
+        const have = parse(frame.after);
+        const rest = conv.events.filter((e) => e.seq > (have.get(e.origin) ?? 0));
+        answer({ t: 'page', conv: conv.id, events: rest.slice(0, frame.limit), more: rest.length > frame.limit });
         break;
       }
       case 'users':

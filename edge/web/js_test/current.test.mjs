@@ -19,7 +19,6 @@ class Room {
   events = [];
   head = new Map();
   pages = [];
-  isUpgraded = true;
   isLinked = false;
   maxLimit = Infinity;
 
@@ -60,22 +59,18 @@ class Room {
   }
 
   #answer(request) {
-    const { t, root, message, before, after, current } = request;
+    const { t, root, message, after, current } = request;
     const limit = Math.min(request.limit, this.maxLimit);
     if (t === 'thread') return { t, conv: CONV, ...summaryOf(this.events, root) };
-    if (current && this.isUpgraded) return currentPage(this.events, { ...request, limit });
+    if (current) return currentPage(this.events, { ...request, limit });
 
     const page = { t: 'page', conv: CONV, more: false };
     if (message) {
       const isDeleted = this.events.some(({ kind, ref }) => kind === 'delete' && ref === message);
       return { ...page, events: this.events.filter((e) => idOf(e) === message && !isDeleted) };
     }
-    if (after !== undefined) {
-      const rest = this.events.filter((e) => !Cursor.has(Cursor.parse(after), e));
-      return { ...page, events: rest.slice(0, limit), more: rest.length > limit };
-    }
-    const end = before ? this.events.findIndex((e) => idOf(e) === before) : this.events.length;
-    return { ...page, events: this.events.slice(Math.max(0, end - limit), end), more: end > limit };
+    const rest = this.events.filter((e) => !Cursor.has(Cursor.parse(after), e));
+    return { ...page, events: rest.slice(0, limit), more: rest.length > limit };
   }
 
   /** Calls a method of Pages, and answers it. */
@@ -173,17 +168,12 @@ test('hundreds of unread messages open at the first one, in two requests and 100
   assert.deepEqual([room.c.read, room.c.isUnread, room.pages.length], [room.head, false, 3]);
 });
 
-for (const [name, prepare] of Object.entries({
-  'one of them is late': (room) => room.post({ origin: EU }),
-  'the region isn’t upgraded': (room) => Object.assign(room, { isUpgraded: false }),
-})) {
-  test(`hundreds of unread messages are paged from the end if ${name}`, async () => {
-    const room = new Room();
-    prepare(room);
-    await openBacklog(room);
-    assert.deepEqual([room.items.at(-1).id, room.c.log.backlog], [idOf(room.events.at(-1)), null]);
-  });
-}
+test('hundreds of unread messages are paged from the end if one of them is late', async () => {
+  const room = new Room();
+  room.post({ origin: EU });
+  await openBacklog(room);
+  assert.deepEqual([room.items.at(-1).id, room.c.log.backlog], [idOf(room.events.at(-1)), null]);
+});
 
 test('a mention that an edit has added still counts after a jump past it', async () => {
   const room = new Room();
@@ -319,29 +309,19 @@ test('without totals, further reactions are loaded on request', async () => {
   assert.deepEqual([reactionsOf(room.item(ref)), room.item(ref).event.moreReactions], [['ok 348'], undefined]);
 });
 
-for (const isUpgraded of [true, false]) {
-  test(`no edit is lost if a region ${isUpgraded ? 'stops' : 'starts'} sending current pages`, async () => {
-    const room = Object.assign(new Room(), { isUpgraded });
-    const ids = room.fill(150);
-    room.post({ kind: 'edit', ref: ids[0], text: 'edited' });
-    await room.open();
-
-    room.isUpgraded = !isUpgraded;
-    while (room.c.log.more) await room.page('load');
-    assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[0]).text], [ids, 'edited']);
-  });
-}
-
-test('a link works in a region that isn’t upgraded, and so does the way back after its upgrade', async () => {
-  const room = Object.assign(new Room(), { isUpgraded: false });
-  const ids = room.fill(500);
-  room.post({ kind: 'edit', ref: ids[5], text: 'edited' });
+test('pages continue the raw events that an earlier version has stored, and no edit is lost', async () => {
+  const room = new Room();
+  const ids = room.fill(150);
+  room.post({ kind: 'edit', ref: ids[0], text: 'edited' });
+  ids.push(...room.fill(5));
+  room.post({ kind: 'edit', ref: ids[150], text: 'edited too' });
   await room.open();
-  await room.page('around', ids[5]);
 
-  room.isUpgraded = true;
-  while (room.c.log.ahead) await room.page('next');
-  assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[5]).text], [ids, 'edited']);
+  room.c.restore({ cursor: Cursor.format(room.head), events: room.events.slice(150), more: true, loaded: true });
+  assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[150]).text], [ids.slice(150), 'edited too']);
+
+  while (room.c.log.more) await room.page('load');
+  assert.deepEqual([room.items.map(({ id }) => id), room.item(ids[0]).text], [ids, 'edited']);
 });
 
 test('the server can’t word the summary of an encrypted thread', async () => {

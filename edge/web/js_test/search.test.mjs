@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { idOf } from '../static/js/state/log.mjs';
 import { excerpt } from '../static/js/state/search.mjs';
-import { CONV, conversation, EU, event, settle, Tab, US } from './fake.mjs';
+import { settle, Tab } from './fake.mjs';
 
 const shown = (text, ...spans) => excerpt({ event: { text }, spans }).map(({ text: part, isMatch }) => (isMatch ? `[${part}]` : part)).join('');
 
@@ -12,33 +11,6 @@ test('an excerpt has the marked words without the marks of the text', () => {
   assert.equal(shown('[here](https://example.org/tea) or there', [27, 30]), 'here or there');
   assert.equal(shown('东京都厅', [1, 3]), '东[京都]厅');
   assert.equal(shown(`${'before '.repeat(30)}tea${' after'.repeat(99)}`, [210, 213]).slice(0, 60), `…${'before '.repeat(5)}[tea] after after after `.slice(0, 60));
-});
-
-test('a message of long ago is shown with its neighbours, and nothing is missing on the way back', async () => {
-  const other = 'ap-south.k3f9ad';
-  const all = [event(other, 1, 1), event(other, 2, 2), ...Array.from({ length: 500 }, (_, i) => event(i % 2 ? EU : US, 1 + (i >> 1), 10 + i)), event(other, 3, 600)];
-  const t = await Tab.start({ conversations: [conversation({ head: `${other}:3,${EU}:250,${US}:250` })] });
-  await t.open(all.slice(-60), true);
-  let isOver = false;
-  let asked = 0;
-  const jump = t.client.pages.around(t.conv, `${US}/200`).then(() => { isOver = true; });
-  while (!isOver) {
-    for (const { id, before, after, limit } of t.socket.take('history')) {
-      asked++;
-      const have = new Map((after ?? '').split(',').filter(Boolean).map((pair) => [pair.split(':')[0], Number(pair.split(':')[1])]));
-      const upto = before ? all.findIndex((e) => idOf(e) === before) : undefined;
-      const events = before ? all.slice(Math.max(0, upto - limit), upto) : all.filter((e) => e.seq > (have.get(e.origin) ?? 0)).slice(0, limit);
-      await t.socket.frame({ t: 'page', re: id, conv: CONV, events, more: before ? upto > limit : events.at(-1) !== all.at(-1) });
-    }
-    await settle();
-  }
-  await jump;
-  assert.ok(asked > 2, 'the position in the third region is not in the page');
-  const held = t.conv.log.events.map(idOf);
-  const from = all.findIndex((e) => idOf(e) === held[0]);
-  assert.ok(held.includes(`${US}/200`));
-  assert.deepEqual(held, all.slice(from, from + held.length).map(idOf));
-  assert.deepEqual([t.conv.log.more, t.conv.log.ahead], [true, false]);
 });
 
 test('a search for a date has the time zone of the device', async () => {

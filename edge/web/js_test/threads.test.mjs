@@ -76,7 +76,7 @@ test('far back in the history, summaries come with the page, and lose a deleted 
   const t = await start();
   const last = { id: `${EU}/1`, from: 'carol', ts: 50, text: 'secret' };
   const events = [event(US, 3, 30, { replies: 4 })];
-  t.conv.log.replace(events, true, new Map([[US, 3]]));
+  t.conv.log.around({ events, more: true, newer: true }, []);
   t.client.threads.onPage(t.conv, events, [{ root: ROOT, participants: ['carol'], last_reply: last }]);
   await t.socket.frame(change('delete', 4, `${EU}/1`));
   assert.deepEqual([shown(t)[0].replies, shown(t)[0].summary.last.text], [3, undefined]);
@@ -90,7 +90,7 @@ test('an empty page that promises more isn’t requested again at once', async (
   await t.open([root()], true);
   const lookUp = () => t.client.seen(t.conv);
   const next = () => {
-    t.conv.log.replace([root()], true, new Map([[US, 3]]));
+    t.conv.log.around({ events: [root()], more: true, newer: true }, []);
     t.client.pages.next(t.conv);
   };
   for (const ask of [lookUp, next]) {

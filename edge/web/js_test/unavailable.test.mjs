@@ -183,8 +183,8 @@ test('after a blocked resume without a newest page, live messages stay, but aren
   await t.socket.frame(message(4));
   t.client.seen(t.conv);
 
-  const { loaded, sparse, read } = t.conv.record(100);
-  assert.deepEqual([seqs(t.conv.log.events), loaded, sparse, read], [[3, 4], false, false, `${US}:1`]);
+  const { sparse, read } = t.conv.record(100);
+  assert.deepEqual([seqs(t.conv.log.events), sparse, read], [[3, 4], false, `${US}:1`]);
 
   await retried(t, () => {}, 'history', pageOf([1, 2, 3]));
   assert.deepEqual(seqs(t.conv.log.events), [1, 2, 3, 4]);

@@ -93,7 +93,7 @@ export function* checkStorage({ browser, words }, room) {
   for (const event of room.events) {
     const message = room.messages.get(event.kind === 'edit' ? event.ref : idOf(event));
     const word = words.get(event.key);
-    // Until the server has deleted an expired message, a raw page has its later edits, perhaps without the message.
+    // Until the server has deleted an expired message, a log may hold its later edits without it.
     const outlastsMessage = message?.event.ts < room.info.expired_before && event.ts >= room.info.expired_before;
     const isGone = message?.text === '' && !outlastsMessage;
     if (isGone && stored.has(word)) yield `storage: has ${word} of the ${event.kind} ${idOf(event)}`;

@@ -16,9 +16,6 @@ import { between, equal } from './compare.mjs';
 const isHeldBy = (log, event) => event.origin === 'unsent' || (log.loaded
   && (!log.more || compare(event, log.events[0]) >= 0) && (!log.ahead || compare(event, log.events.at(-1)) <= 0));
 
-/** Reports whether a log has raw pages from the past, which lack later edits, deletions and reactions. */
-const lacksChanges = (log) => log.ahead && !log.isSparse;
-
 /** Checks that a timeline has all messages between its ends, and all unsent ones. */
 function* checkRows(what, items, log, all, room) {
   const wanted = new Set(all.filter(({ event }) => isHeldBy(log, event)).map(({ id }) => id));
@@ -29,7 +26,7 @@ function* checkRows(what, items, log, all, room) {
   yield* equal(`missing in ${what}`, missing, []);
   if (missing.length === 0) yield* equal(`order in ${what}`, shown.filter((id) => wanted.has(id)), [...wanted]);
 
-  for (const item of lacksChanges(log) ? [] : rows) {
+  for (const item of rows) {
     const message = room.messages.get(item.id);
     yield* equal(`text in ${what} of ${item.id}`, item.text, message?.text);
     if (!message) continue;
@@ -99,7 +96,7 @@ export function* checkScreen(tab, stored) {
   yield* checkRows('the room', tab.items.filter(isNotFailed), c.log, inRoom, room);
   yield* checkNotices(tab, room.notices.filter(({ event }) => isHeldBy(c.log, event)));
   yield* checkArrangement(tab, room);
-  if (!lacksChanges(c.log)) yield* checkSummaries(tab, room);
+  yield* checkSummaries(tab, room);
   if (!thread) return;
 
   const inThread = room.standing.filter(({ id, root }) => id === thread.id || root === thread.id);
@@ -126,8 +123,7 @@ export function* checkLoaded(tab, room) {
 
   for (const { id, replyTo, quoted, deleted } of tab.onScreen) {
     const text = quoted?.deleted ? '' : quoted?.text;
-    const isKnown = c.log.isSparse || (quoted && !c.log.ahead); // raw pages leave it to the user to scroll back
-    if (replyTo && !deleted && isKnown) yield* equal(`quote in ${id}`, text, room.messages.get(replyTo).text);
+    if (replyTo && !deleted) yield* equal(`quote in ${id}`, text, room.messages.get(replyTo).text);
   }
   if (!tab.top) return;
 
@@ -141,7 +137,7 @@ export function* checkLoaded(tab, room) {
   const least = isMinimum ? 0 : below.filter(({ event }) => !tab.seenIn(c)(event)).length;
   // Far back, the number is the conversation's count, which may include messages that were passed.
   const most = c.log.ahead ? room.unread : below;
-  if (!lacksChanges(c.log)) yield* between('new messages below', number, least, most.length);
+  yield* between('new messages below', number, least, most.length);
 }
 
 /**

@@ -10,8 +10,6 @@ import { idOf } from '../../../client/js/order.mjs';
 const READS = new Set(['activity', 'blocks', 'find', 'history', 'info', 'list', 'members', 'notify', 'pins', 'rooms',
   'search', 'thread', 'threads', 'users']);
 const OF_OLD_MESSAGES = new Set(['history', 'pins']);
-/** Removes from a request what a region ignores before its upgrade. */
-const RAW = Object.fromEntries(['current', 'room_only', 'around', 'since'].map((name) => [name, undefined]));
 /** What is left of a list, by its request, if an outage hides all of it. */
 const INCOMPLETE = {
   activity: { t: 'activity', items: [], incomplete: true },
@@ -41,8 +39,6 @@ export class Network {
   failure = '';
   /** The most conversations, pins or threads that the node lists at a time. */
   listed = Infinity;
-  /** Whether the region pages by messages in their current state, and offers `sync`. */
-  isUpgraded = true;
   /** Whether uploads are rejected. */
   rejectsFiles = false;
   /** @type {number[]} the statuses with which the next HTTP requests fail */
@@ -117,7 +113,6 @@ export class Network {
 
   /** Returns what the node makes of a request. */
   restrict(frame) {
-    if (frame.current && !frame.reactions && !this.isUpgraded) return { ...frame, ...RAW };
     const isShortened = (frame.t === 'pins' || frame.t === 'threads') && this.listed < Infinity;
     return isShortened ? { ...frame, limit: this.listed } : frame;
   }
@@ -222,9 +217,7 @@ class Socket {
 
       const { t: now } = network.world.time;
       this.#orderedAt = Math.max(this.#orderedAt, now + network.hold(network.crossing / 4));
-      const lacksSync = frame.sync && !network.isUpgraded;
-      if (lacksSync) delete frame.sync;
-      this.#deliver(this.#shorten(frame) ?? (lacksSync ? JSON.stringify(frame) : data), this.#orderedAt - now);
+      this.#deliver(this.#shorten(frame) ?? data, this.#orderedAt - now);
     }
   }
 

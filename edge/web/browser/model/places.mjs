@@ -15,9 +15,8 @@ export async function enterRoom(s) {
 }
 
 /** Opens a message in a new page that has stored nothing of its conversation, and checks it. */
-export async function reloadAt(s, conv, id, isUpgraded = true) {
+export async function reloadAt(s, conv, id) {
   s.browser.archive.delete(conv);
-  s.network.isUpgraded = isUpgraded;
   await s.reload();
   await s.settle();
   s.tab.open(conv, id);

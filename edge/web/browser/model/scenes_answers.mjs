@@ -26,7 +26,6 @@ async function openBacklog(s, count) {
   s.tabs.shift()?.close();
   await burst(s, conv, count, () => ({ text: s.newWord() }));
   s.browser.archive.delete(conv);
-  s.network.isUpgraded = true;
   await s.openTab();
   await s.settle();
   s.tab.open(conv);

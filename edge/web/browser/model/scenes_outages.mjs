@@ -41,7 +41,7 @@ async function beginOutage(s) {
   await s.check();
 
   s.browser.archive.delete(conv);
-  Object.assign(s.network, { isUpgraded: true, availableSince: since, listed: Infinity });
+  Object.assign(s.network, { availableSince: since, listed: Infinity });
   await s.reload();
   await s.world.pass(3000);
   s.tab.open(conv);

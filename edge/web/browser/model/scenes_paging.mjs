@@ -7,8 +7,7 @@ import { burst } from './steps_others.mjs';
 import { moveInThread } from './steps_user.mjs';
 
 /** Opens a link in a new tab. With a working network, it must lead to its message. */
-async function openLink(s, conv, { id, in_thread: isInThread }) {
-  s.network.isUpgraded ||= Boolean(isInThread); // raw pages open a thread at its end
+async function openLink(s, conv, { id }) {
   await s.check();
   await s.reload();
   if (!s.tab.client.get(conv)) await s.settle();
@@ -33,7 +32,6 @@ async function returnToBacklog(s) {
   await s.world.pass(200);
   await burst(s, conv, count, () => ({ text: s.newWord() }));
   s.browser.archive.delete(conv);
-  s.network.isUpgraded = true;
 
   await s.openTab();
   await s.settle();
@@ -55,8 +53,7 @@ async function readThePast(s) {
   const { id } = s.pick(standing.filter(({ event }) => !event.in_thread).slice(20, -130)) ?? {};
   if (!id) return '';
 
-  const isUpgraded = s.chance(0.5);
-  await reloadAt(s, conv, id, isUpgraded);
+  await reloadAt(s, conv, id);
   const { tab } = s;
   s.expect('linked message', tab.onScreen[0]?.id, id);
   for (let i = 0; i < 2; i++) {
@@ -64,7 +61,7 @@ async function readThePast(s) {
     await s.check();
   }
 
-  if (isUpgraded && tab.top) {
+  if (tab.top) {
     const place = tab.onScreen[0].key;
     tab.client.restart(tab.c, tab.c.head);
     tab.client.on.changed();
@@ -74,14 +71,13 @@ async function readThePast(s) {
   tab.toEnd(false);
   await s.check();
   s.expect('at the end', tab.c.log.ahead, false);
-  return `${id} ${isUpgraded}`;
+  return id;
 }
 
 /** Has the user scroll far back and return, so that the tab lets go of both ends. The way back may fail at first. */
 async function scrollThrough(s) {
   const { info: { id: conv }, standing } = await enterRoom(s);
   await burst(s, conv, Math.max(0, 450 - standing.length), () => ({ text: s.newWord() }));
-  s.network.isUpgraded = true;
   await s.world.until(s.tab.toEnd(true));
   for (const rows of [-1, -1, -1, -1, -1, -1, 1, 1, 1]) {
     s.tab.scroll(150 * rows);

@@ -87,7 +87,6 @@ async function missChanges(s) {
  */
 async function missNothing(s) {
   closeOtherTabs(s);
-  s.network.isUpgraded = true;
   const { info: { id: conv } } = await enterRoom(s);
   const owner = s.sessions.get(OWNER);
   const ref = await s.world.until(s.send(owner, conv, { text: `${s.newWord()} ${'long '.repeat(60)}end` }));

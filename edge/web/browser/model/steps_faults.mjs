@@ -67,7 +67,6 @@ export const FAULTS = {
   crossing: [1, (s) => (s.network.crossing = s.pick([0, 0.2, 0.6]))],
   outage: [1, fault(outage)],
   refusals: [0.7, fault((s) => (s.network.refusal = s.pick([0.2, 0.6])))],
-  upgrade: [0.7, (s) => (s.network.isUpgraded = s.chance(0.6))],
   missMuch: [0.15, missMuch],
   cut: [0.7, fault((s) => s.world.run('cut'))],
   offline: [1, (s) => s.setOnline(false)],

@@ -15,7 +15,6 @@ import { screenOf } from './screen.mjs';
 const ROWS = 12;
 const NEAR = 20; // rows from an end of the log at which the next page is fetched
 const HELD = 300; // far fewer than in the view, so that small rooms are let go of too
-const HELD_RAW = 1000; // more, because raw events may all be reactions, which fill no screen
 const NEARBY = 200;
 export const ACTIVITY_ITEMS = 120; // that the user scrolls through
 
@@ -335,7 +334,7 @@ export class Tab {
   }
 
   #loadNearby(c) {
-    const isFull = !c.loading && c.log.size > (c.log.isSparse ? HELD : HELD_RAW);
+    const isFull = !c.loading && c.log.size > HELD;
     if (c.error) return;
     if (this.at < NEAR && c.log.more) {
       if (isFull && this.top) c.log.drop(NEARBY);

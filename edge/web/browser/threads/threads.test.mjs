@@ -191,31 +191,16 @@ test('a link into a long thread loads one page, from which the later replies are
   await eventually(async () => assert.ok(await isInView(row(499))));
 });
 
-test('a room pages past a thread that fills raw pages, and asks before it loads thousands more', async (t) => {
+test('a room pages past joins, and asks before it loads thousands more', async (t) => {
   const prepare = ({ world, replies }) => {
-    world.hasCurrentPages = false;
-    replies(2500, 'carol');
+    const [{ conv }] = replies(2, 'carol');
+    for (let i = 0; i < 2500; i++) world.send('bob', conv, { kind: 'join', text: `user${i}` });
   };
   const { alice, room, summary } = await start(t, { author: 'bob', prepare });
   await alice.choose('Launch');
   await button(room, 'Show earlier messages').click();
-  await says(summary, /2,500 replies/);
+  await says(summary, /2 replies/);
   await room.getByText('This is the beginning of the conversation.').waitFor();
-});
-
-test('if raw pages lack its first message, a thread is reached by its first reply', async (t) => {
-  const { alice, panel, summary, inRoom } = await start(t, {
-    author: 'bob',
-    prepare: ({ world, replies }) => {
-      world.hasCurrentPages = false;
-      const { events } = world.conversations.get(replies(2)[0].conv);
-      events.splice(events.findIndex(({ text }) => text === 'Which day?'), 1);
-    },
-  });
-  await alice.choose('Launch');
-  await summary.click();
-  await panel.getByText('reply 1', { exact: true }).waitFor();
-  assert.deepEqual(await inRoom(), ['reply 0']);
 });
 
 test('offline, a thread opens from the archive, and its mark and a reply are sent later', async (t) => {

@@ -85,9 +85,9 @@ export class Conversation {
     const isDeleted = (event) => deleted.has(idOf(event)) || (event.kind === 'edit' && deleted.has(event.ref));
     const ids = new Set(held.map(idOf));
     // The page with an older message has its edit too. Without that message, nothing would tell when the edit expires.
-    const events = held.filter((event, i) => !log.isSparse || event.kind !== 'edit' || ids.has(event.ref) || i === 0)
+    const events = held.filter((event, i) => event.kind !== 'edit' || ids.has(event.ref) || i === 0)
       .map((event) => (isDeleted(event) ? { ...event, text: undefined, data: undefined, files: undefined } : event))
-      .map((event) => (event.summary && (this.isEncrypted || !log.isSparse) ? { ...event, summary: undefined } : event)); // it quotes a reply
+      .map((event) => (event.summary && this.isEncrypted ? { ...event, summary: undefined } : event)); // it quotes a reply
     const isKept = (mark) => mark.following || mark.isUnsent || !Cursor.covers(this.read, mark.read);
     const threads = [...this.threads].filter(([, mark]) => isKept(mark)).map(([root, mark]) => [root, mark.record()]);
     const [read, cursor] = [Cursor.format(this.read), Cursor.format(log.cursor)];
@@ -97,7 +97,7 @@ export class Conversation {
     return {
       id, kind, name, topic, zone, members: people, member_count: count, role, blocked, last, head: Cursor.format(this.head), read, unread,
       cursor, events, more: log.more || held.length < log.events.length, threads, group: this.isGroup, ...settings,
-      loaded: loaded && !log.isSparse, sparse: loaded && log.isSparse, // earlier versions must not take a sparse log
+      sparse: loaded,
       retention_days: this.retentionDays, expired_before: this.expiredBefore, format: FORMAT,
       mark: [FORMAT, read, cursor, events.length, name, topic, count, role, people.length, last && `${idOf(last)} ${last.text?.length}`]
         .concat(events.filter((event) => event.isInDoubt).length, unread.messages, unread.mentions)
@@ -111,17 +111,15 @@ export class Conversation {
     return Boolean(this.hiddenUpto) && Cursor.covers(this.hiddenUpto, this.log.cursor);
   }
 
-  // restore takes up the events of a record.
-  restore({ cursor, events, more, loaded, sparse = false, threads = [], format }) {
+  // restore takes up the events of a record. Earlier versions stored raw events, with `loaded` in place of `sparse`.
+  restore({ cursor, events, more, loaded, sparse, threads = [], format }) {
     this.restored = true;
     this.counter.followed.clear(); // a record doesn't say whether its numbers were exact
     const upto = Cursor.parse(cursor);
     for (const [root, record] of threads) this.threads.set(root, new ThreadMark(this).restore(record, upto));
     if (!loaded && !sparse) return;
     this.log = new Log(cursor);
-    this.log.ask();
-    this.log.page(events, more);
-    this.log.isSparse = sparse;
+    this.log.restore(events, more);
     if (!format) for (const event of events) if (event.kind === 'delete' && !event.thread) countReply(this.log, event);
   }
 
@@ -183,7 +181,7 @@ export class Conversation {
     this.last &&= emptied(this.last);
     this.pins = this.pins.filter((event) => !this.hasExpired(event));
     const past = log.events.filter((event) => this.hasExpired(event) && !event.epoch);
-    if (log.loaded && past.length > (log.isSparse ? MAX_EXPIRED : 0)) log.more = false;
+    if (log.loaded && past.length > MAX_EXPIRED) log.more = false;
   }
 
   /**
@@ -354,15 +352,13 @@ export class Conversation {
     return seen.filter((event) => !deleted.has(idOf(event)) && firstCopies.get(keyOf(event)) === event);
   }
 
-  /** Counts again, from all unread events. Only the server has counted the replies that a sparse log lacks. */
+  /** Counts again, from all unread events. Only the server has counted the replies that the log lacks. */
   countFrom(events, me) {
     const { counter, log } = this;
     if (!Cursor.covers(log.cursor, this.head)) return; // a replay or a gap is on its way
 
-    const { hidden } = counter;
     counter.edits.addAll(log.all, me, this.read);
     counter.replace(events, log.cursor, this.read, me);
-    if (log.isSparse) counter.hidden = hidden;
   }
 
   // isCalled reports whether an unread message mentions the user.

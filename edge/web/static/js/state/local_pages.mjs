@@ -58,7 +58,7 @@ export class LocalPages {
       this.#canLoad = true;
       client.retries.postpone(this.#retry, error);
     });
-    if (!page || log.local !== this || (log.isSparse && !page.current)) return;
+    if (!page || log.local !== this) return;
 
     [this.#oldest] = page.events;
     this.#canLoad = page.more;

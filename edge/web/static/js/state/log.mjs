@@ -6,8 +6,8 @@
 // newest, unless the user has scrolled far back (`ahead`). The cursor counts what was delivered,
 // whether it is held or not.
 //
-// Pages of messages in their current state make a log sparse. It then lacks what no longer matters, and a room's log
-// also lacks the replies that stay in threads. Raw pages can't continue it: their messages' edits may be among the gaps.
+// Pages have messages in their current state. So a log lacks what no longer matters, and a room's log also lacks the
+// replies that stay in threads.
 
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { compare, idOf } from '../../../../client/js/order.mjs';
@@ -20,7 +20,7 @@ export { compare, idOf };
  * Reports whether an event is a reply that stays in its thread, or a change of a reply.
  * @param {{kind: string, thread?: string, in_thread?: boolean}} event
  */
-export const isAside = ({ kind, thread, in_thread: isInThread }) => Boolean(kind === 'message' ? isInThread : thread);
+const isAside = ({ kind, thread, in_thread: isInThread }) => Boolean(kind === 'message' ? isInThread : thread);
 
 const CHANGES = new Set(['edit', 'reaction', 'delete', 'dup']);
 
@@ -31,10 +31,10 @@ const CHANGES = new Set(['edit', 'reaction', 'delete', 'dup']);
 export const isChange = ({ kind }) => CHANGES.has(kind);
 
 /**
- * Returns the events of a page that follow each other. In a current page, changes may be from much later.
- * @param {{events: any[], current?: boolean}} page
+ * Returns the events of a page that follow each other. Its changes may be from much later.
+ * @param {any[]} events
  */
-export const entriesOf = ({ events, current }) => (current ? events.filter((event) => !isChange(event)) : events);
+export const entriesOf = (events) => events.filter((event) => !isChange(event));
 
 export class Log {
   /** @type {Set<any[]>} for each request in flight, the events that have arrived since it was sent */
@@ -56,11 +56,10 @@ export class Log {
     this.asked = false; // the first page is asked for, or here
     this.loaded = false; // it is here
     this.more = false; // there are older events than those held
-    this.skipped = 0; // events of the oldest pages, if all of them stay in threads or are joins, which share a line
+    this.skipped = 0; // events of the oldest pages, if all of them are joins, which share a line
     this.ahead = false; // there are newer ones than those held
-    this.end = null; // cursor of all events up to the last one held, if there are newer ones; a minimum if sparse
+    this.end = null; // a minimum for the cursor of all events up to the last one held, if there are newer ones
     this.changes = []; // those of the newer ones that may change what is held
-    this.isSparse = false;
     this.backlog = null; // if it was opened at the read mark: cursor of the unread events then, none of which is late
   }
 
@@ -89,7 +88,7 @@ export class Log {
     this.cursor.set(event.origin, Math.max(have, event.seq));
     this.redirect(event);
     this.put(event);
-    if (this.isSparse && event.kind === 'edit') this.#forgetEditsBefore(event);
+    if (event.kind === 'edit') this.#forgetEditsBefore(event);
     return true;
   }
 
@@ -179,26 +178,31 @@ export class Log {
     this.events = [];
   }
 
+  /** Begins with events that another log has held. */
+  restore(events, more) {
+    Object.assign(this, { events, more: more && events.length > 0, asked: true, loaded: true });
+    for (const event of events) this.#noteDup(event);
+  }
+
   // page takes the newest page, or the next older one. What was delivered while it was on
   // its way may lie in it or not.
-  page(events, more, current = false) {
+  page(events, more) {
     const delivered = this.loaded ? this.late : this.events;
-    const entries = entriesOf({ events, current });
+    const entries = entriesOf(events);
     for (const event of entries) this.#noteDup(event);
     this.late = [];
     this.local = new LocalPages(this);
     this.events = this.loaded ? entries.concat(this.events) : entries;
     this.loaded = true;
     this.more = more && entries.length > 0;
-    if (current) this.#takeChanges(events);
+    this.#takeChanges(events);
     this.merge(delivered);
   }
 
-  /** Takes the changes of a current page. Held copies of them may refer to a duplicate, which the page leaves out. */
+  /** Takes the changes of a page. Held copies of them may refer to a duplicate, which the page leaves out. */
   #takeChanges(events) {
     const changes = new Map(events.filter(isChange).map((event) => [idOf(event), event]));
     for (const event of this.all) if (changes.has(idOf(event))) event.ref = changes.get(idOf(event)).ref;
-    this.isSparse = true;
     this.merge(changes.values());
   }
 
@@ -214,7 +218,7 @@ export class Log {
 
   /** Reports whether an event counts toward the size, as it does toward the limit of a page. */
   counts(event) {
-    return !isAside(event) && !(this.isSparse && isChange(event));
+    return !isAside(event) && !isChange(event);
   }
 
   /** The number of events held, without those that stay in threads: they may outnumber what fills the screen. */
@@ -242,7 +246,7 @@ export class Log {
     for (const { origin, seq } of dropped) if (this.end.get(origin) >= seq) this.end.set(origin, seq - 1);
     this.ahead = true;
     this.#keepChanges(dropped.filter(isChange).concat(this.changes));
-    if (this.isSparse) for (const event of this.events) event.lacksReplies = true; // no page brings them back
+    for (const event of this.events) event.lacksReplies = true; // no page brings them back
   }
 
   /** Keeps those of the later changes that affect what is held. */
@@ -256,32 +260,25 @@ export class Log {
     }
   }
 
-  // replace holds other events than before: the last of them is followed by newer ones. end is the cursor of all events up to it.
-  replace(events, more, end) {
-    Object.assign(this, { events, more, end, asked: true, loaded: true, ahead: true, late: [], changes: [] });
-    for (const event of events) this.#noteDup(event);
-    this.isSparse = false;
-    this.backlog = null;
-    this.#resetRetries();
-  }
-
-  /** Replaces what is held by a current page from the middle of the history, and the events that have crossed it. */
+  /** Replaces what is held by a page from the middle of the history, and the events that have crossed it. */
   around({ events, more, newer }, crossed) {
     const hasEvents = events.length > 0;
-    this.replace([], more && hasEvents, new Map());
-    this.next(events, Boolean(newer) && hasEvents, crossed, true);
+    Object.assign(this, { events: [], late: [], changes: [], end: new Map(), backlog: null });
+    Object.assign(this, { more: more && hasEvents, asked: true, loaded: true });
+    this.#resetRetries();
+    this.next(events, Boolean(newer) && hasEvents, crossed);
   }
 
   // next takes the page after the last event held, and the events that have crossed it.
-  next(events, more, crossed = [], current = false) {
+  next(events, more, crossed = []) {
     this.ahead = false;
-    for (const event of entriesOf({ events, current })) {
+    for (const event of entriesOf(events)) {
       this.#place(event);
       if ((this.end.get(event.origin) ?? 0) < event.seq) this.end.set(event.origin, event.seq);
     }
     this.ahead = more;
     this.merge(this.changes.splice(0).concat(crossed));
-    if (current) this.#takeChanges(events);
+    this.#takeChanges(events);
   }
 
   /** The cursor of the events that sort before those held. An origin may have such events without any that is held. */

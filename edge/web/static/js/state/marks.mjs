@@ -100,7 +100,7 @@ export class Marks {
       const after = Cursor.format(range.after);
       const page = await client.request({ t: 'history', conv: c.id, ...CURRENT, after, limit: LOOKED_UP });
       c.counter.edits.addAll(page.events, client.me, c.read);
-      c.reading.onLookedUp(range, { events: entriesOf(page), more: page.more }, client.me);
+      c.reading.onLookedUp(range, { events: entriesOf(page.events), more: page.more }, client.me);
       const isStuck = page.more && page.events.length === 0;
       client.retries.settle(c.reading.retry, isStuck || page.newer_unavailable);
     } catch (error) {

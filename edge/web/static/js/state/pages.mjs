@@ -3,18 +3,17 @@
 import * as Cursor from '../../../../client/js/cursor.mjs';
 import { explain } from '../shared/errors.mjs';
 import { BlockedJump, blocksJump } from './blocked_jump.mjs';
-import { compare, idOf, isAside, Log } from './log.mjs';
+import { idOf, Log } from './log.mjs';
 import { noteMoreReactions } from './reactions.mjs';
 import { isUnavailable, within } from './retries.mjs';
 import { attachCounts } from './summaries.mjs';
 
 const PAGE = 60; // events, at first, or more if more are unread
 const FURTHER = 200; // events of each further page
-const AROUND = 100; // events before a message that is shown out of the past
 const RETRY_AFTER = 5000; // ms after a page that leads nowhere
 const MARK_WITHIN = 2000; // ms in which the server must find the read mark, or a backlog opens at its end
 
-/** Asks for a room's messages in their current state. A region that isn't upgraded responds with raw events. */
+/** Asks for a room's messages in their current state. */
 export const CURRENT = { current: true, room_only: true };
 
 const frameAround = (c, id) => ({ t: 'history', conv: c.id, ...CURRENT, around: id, limit: FURTHER });
@@ -85,32 +84,31 @@ export class Pages {
 
     c.seeksUnread = false;
     const first = client.isLinked ? PAGE : Math.min(FURTHER, Math.max(PAGE, unread + PAGE / 2));
-    const frame = { t: 'history', conv: c.id, limit: log.loaded ? FURTHER : first };
+    const frame = { t: 'history', conv: c.id, ...CURRENT, limit: log.loaded ? FURTHER : first };
     if (log.loaded) frame.before = idOf(log.events[0]);
     else log.ask();
-    if (log.isSparse || !log.ahead) Object.assign(frame, CURRENT); // only raw pages bring the later edits of raw ones
     await log.during(client.connection.request(frame), (page, crossed) => {
-      if (isWanted() && this.#accept(c, log, page)) this.#takeOlder(c, page, crossed);
+      if (isWanted()) this.#takeOlder(c, page, crossed);
     });
   }
 
   /** Takes the newest page, or the next older one. */
   #takeOlder(c, page, crossed) {
     const { log } = c;
-    const { events, more, current } = page;
-    log.page(events, more, current);
+    const { events, more } = page;
+    log.page(events, more);
     this.client.retries.settle(log.older);
-    log.skipped = events.every((event) => isAside(event) || event.kind === 'join') ? log.skipped + events.length : 0;
+    log.skipped = events.every(({ kind }) => kind === 'join') ? log.skipped + events.length : 0;
     this.#onPage(c, page, crossed);
     for (const event of events) c.updateLast(event); // the list may have an older wording
   }
 
   /** Loads the messages around the user's place. If it can't, the next page is an ordinary one. */
   async #loadPlace(c) {
-    const isLoaded = await this.#currentAround(c, idOf(c.place)).catch((error) => {
+    await this.#loadAround(c, idOf(c.place)).catch((error) => {
       if (error.code === 'lost') throw error;
+      c.place = null;
     });
-    if (!isLoaded) c.place = null;
   }
 
   /**
@@ -159,7 +157,7 @@ export class Pages {
     const { log, read } = c;
     const head = new Map(log.cursor);
     const take = (page, crossed) => {
-      if (!page.current || page.newer_unavailable || !c.seeksUnread || c.log !== log) return;
+      if (page.newer_unavailable || !c.seeksUnread || c.log !== log) return;
       log.around(read.size > 0 ? page : { ...page, more: false, newer: page.more }, crossed);
       log.backlog = head;
       for (const [origin, seq] of log.start) c.reading.seen.add(origin, 1, Math.min(seq, head.get(origin) ?? 0));
@@ -213,11 +211,11 @@ export class Pages {
     const { log } = c;
     if (c.loading || !c.member || !log.ahead || client.connection.state !== 'online') return;
     await this.#extend(c, 'newer', async (isWanted) => {
-      const from = log.isSparse ? { ...CURRENT, since: idOf(log.events.at(-1)) } : { after: Cursor.format(log.end) };
-      const request = client.connection.request({ t: 'history', conv: c.id, ...from, limit: FURTHER });
+      const since = idOf(log.events.at(-1));
+      const request = client.connection.request({ t: 'history', conv: c.id, ...CURRENT, since, limit: FURTHER });
       const isStuck = await log.during(request, (page, crossed) => {
-        if (!isWanted() || !this.#accept(c, log, page)) return false;
-        log.next(page.events, page.more, crossed, page.current);
+        if (!isWanted()) return false;
+        log.next(page.events, page.more, crossed);
         client.retries.settle(log.newer);
         this.#onPage(c, page, crossed);
         return page.more && page.events.length === 0;
@@ -227,12 +225,6 @@ export class Pages {
     });
   }
 
-  /** Reports whether a page continues the log of c. If raw events follow current pages, c starts again at its end. */
-  #accept(c, log, { current }) {
-    if (c.log === log && log.isSparse && !current) this.client.latest(c);
-    return c.log === log;
-  }
-
   /** Updates c after its log has taken a page. */
   #onPage(c, page, crossed = []) {
     const { threads, retries, me } = this.client;
@@ -240,9 +232,9 @@ export class Pages {
     if (page.newer_unavailable) retries.postpone(c.log.newer);
     noteMoreReactions(page);
     this.client.profiles.noteAuthors(page);
-    if (page.current) attachCounts(page, c.log.ahead);
+    attachCounts(page, c.log.ahead);
     threads.onPage(c, page.events, page.threads, crossed);
-    if (page.current) for (const event of crossed) threads.summarize(c, event);
+    for (const event of crossed) threads.summarize(c, event);
     for (const event of page.events) if (event.from === me) this.client.outbox.settle(event.key, event);
     if (this.client.outbox.of(c.id).length > 0) this.client.sender.flush(); // an edit may have waited for one of them
     c.expire();
@@ -302,55 +294,27 @@ export class Pages {
   async around(c, id) {
     c.loading = true;
     try {
-      if (await this.#currentAround(c, id)) return true;
-      await this.#rawBefore(c, id);
+      await this.#loadAround(c, id);
+      return true;
     } catch (error) {
       if (blocksJump(error)) c.blockedJump = new BlockedJump(this.client, id, frameAround(c, id));
       return false;
     } finally {
       this.#loaded(c);
     }
-    await this.next(c);
-    return true;
   }
 
-  /** Loads a message and its neighbors in their current state. It returns false if the region can't provide that. */
-  #currentAround(c, id) {
+  /** Loads a message and its neighbors. */
+  async #loadAround(c, id) {
     const { log } = c;
     const request = this.client.request(frameAround(c, id));
-    return log.during(request, (page, crossed) => {
-      if (!page.current) return false;
-      if (c.log !== log) return this.#currentAround(c, id); // changes were missed meanwhile
+    await log.during(request, (page, crossed) => {
+      if (c.log !== log) return;
 
       log.around(page, crossed);
       this.#onPage(c, page, crossed);
-      return true;
     });
-  }
-
-  /** Loads the raw events before one of them. */
-  async #rawBefore(c, id) {
-    const at = id.lastIndexOf('/');
-    const [origin, seq] = [id.slice(0, at), Number(id.slice(at + 1))];
-    const page = await this.client.request({ t: 'history', conv: c.id, before: id, limit: AROUND });
-    const { events, more } = page;
-    const end = new Map([[origin, seq - 1]]);
-    for (const event of events) end.set(event.origin, event.seq);
-    if (more) for (const other of Cursor.max(c.head, c.log.cursor).keys()) if (!end.has(other)) end.set(other, await this.#countBefore(c, other, events.at(-1)));
-    c.log.replace(events, more, end);
-    this.#onPage(c, page);
-  }
-
-  // countBefore returns how many events of an origin are not after another event. The server is asked for the neighbours of some.
-  async #countBefore(c, origin, event) {
-    let [least, most] = [0, Cursor.max(c.head, c.log.cursor).get(origin)];
-    while (least < most) {
-      const middle = Math.ceil((least + most) / 2);
-      const { events: [previous] } = await this.client.request({ t: 'history', conv: c.id, before: `${origin}/${middle}`, limit: 1 });
-      if (previous && compare(previous, event) >= 0) most = middle - 1;
-      else least = middle;
-    }
-    return least;
+    if (c.log !== log) await this.#loadAround(c, id); // changes were missed meanwhile
   }
 
   // idle resolves when no page of c is on its way.

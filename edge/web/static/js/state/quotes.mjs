@@ -111,8 +111,8 @@ export class Quotes {
    * @param {{ref: string, thread?: string}} reply
    */
   quotedBy(c, reply) {
-    const isSparse = c.log.isSparse || this.#client.thread?.log.isSparse;
-    if (!isSparse || !c.member || !c.hasArrived(reply.ref)) return undefined;
+    const isLoaded = c.log.loaded || this.#client.thread?.log.loaded;
+    if (!isLoaded || !c.member || !c.hasArrived(reply.ref)) return undefined;
 
     const event = this.get(c.id, reply.ref);
     if (event === null) return { deleted: true };

@@ -185,8 +185,8 @@ export class Reading {
    */
   #scan(me) {
     const { log, read } = this.#c;
-    // A mark passes over what current pages leave out, even if that is later than an unseen message.
-    const lastRead = log.events.findLast((event) => Cursor.has(read, event) && (!log.isSparse || log.counts(event)));
+    // A mark passes over what pages leave out, even if that is later than an unseen message.
+    const lastRead = log.events.findLast((event) => Cursor.has(read, event) && log.counts(event));
     if (lastRead && !this.#isLate(lastRead)) this.#lastRead = lastRead;
     this.#start = log.start;
     for (const event of log.late) this.#note(event, isMessage(event, me));

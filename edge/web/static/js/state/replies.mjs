@@ -33,7 +33,7 @@ export function eventsOf({ log }, root) {
  * @param {string} root
  */
 export function hasGaps({ log }, root) {
-  if (!log.isSparse) return false;
+  if (!log.loaded) return false;
   const first = log.events.find((event) => idOf(event) === root);
   return !first || Boolean(first.ref || first.lacksReplies);
 }
@@ -60,9 +60,7 @@ export class Thread {
       this.log.ask();
       this.log.merge(held);
     } else if (held.length > 0) {
-      this.log.ask();
-      this.log.isSparse = c.log.isSparse;
-      this.log.page(held, idOf(held[0]) !== id);
+      this.log.restore(held, idOf(held[0]) !== id);
     }
     this.resume();
   }
@@ -180,24 +178,19 @@ export class Thread {
   /** Takes the page at a place, and the events that have crossed it. */
   #take(page, { around, before, since }, crossed) {
     const { client, c, log } = this;
-    const { events, more, newer, threads, current } = page;
+    const { events, more, newer, threads } = page;
     this.linked = null;
-    if (log.isSparse && !current) { // raw events can't continue it
-      this.log = new Log('');
-      this.resume();
-      return;
-    }
 
-    if (since) log.next(events, more, crossed, true);
-    else if (around && current) log.around(page, log.events);
-    else if (before || !log.loaded) log.page(events, more, current); // a raw page ignores `around`
+    if (since) log.next(events, more, crossed);
+    else if (around) log.around(page, log.events);
+    else if (before || !log.loaded) log.page(events, more);
     if (page.older_unavailable) client.retries.postpone(log.older);
     if (page.newer_unavailable) client.retries.postpone(log.newer);
     noteMoreReactions(page);
     client.profiles.noteAuthors(page);
 
     this.id = threads?.[0]?.root ?? this.id; // a link may name any event of the thread
-    if (current && !before && !since && !more && !newer) this.#share(events);
+    if (!before && !since && !more && !newer) this.#share(events);
     client.threads.onPage(c, events, threads, crossed);
   }
 

@@ -44,7 +44,7 @@ import { idOf } from './log.mjs';
  * @property {number} [replies] as its page said
  * @property {Set<string>} [came] the replies since then
  * @property {Set<string>} [gone] the replies that were deleted since
- * @property {{id: string, ts: number}} [counted] the last reply that a current page included in `replies`
+ * @property {{id: string, ts: number}} [counted] the last reply that its page included in `replies`
  * @property {boolean} [lacksReplies] whether the log may lack replies to it, even if it reaches the present
  * @property {boolean} [isInDoubt] whether new events may have made its summary wrong
  * @property {{before?: string, totals?: import('./reactions.mjs').Totals}} [moreReactions] if the log lacks older
@@ -100,7 +100,7 @@ export function attachSummaries(events, threads) {
 }
 
 /**
- * Notes in the messages of a room's current page which replies the server has counted, and whether any are left out.
+ * Notes in the messages of a room's page which replies the server has counted, and whether any are left out.
  * @param {{events: ChatEvent[], threads?: {root: string, last_reply?: Preview}[]}} page
  * @param {boolean} isFarBack whether the log doesn't take new replies
  */

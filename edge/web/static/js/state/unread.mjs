@@ -66,9 +66,9 @@ export class Unread {
     this.news.clear();
     const ids = new Set(events.map(idOf));
     for (const [id, hail] of this.hails) if (!ids.has(id) && Cursor.has(upto, hail)) this.hails.delete(id);
-    this.hidden = { replies: 0, mentions: 0 };
+    const hidden = { ...this.hidden };
     for (const event of events) if (event.kind !== 'edit') this.add(event, me, read);
-    Object.assign(this, { upto: new Map(upto), followed: new Map(upto), isCut: false });
+    Object.assign(this, { hidden, upto: new Map(upto), followed: new Map(upto), isCut: false });
   }
 
   // add counts a new event.

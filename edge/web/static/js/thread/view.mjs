@@ -226,8 +226,7 @@ export class ThreadView {
   #arrive() {
     const { client, thread, wanted } = this;
     const { log } = thread;
-    const lacksLinked = thread.linked || (wanted?.message && !log.isSparse && !this.#row(wanted.message));
-    const isMissing = lacksLinked || (!log.ahead && thread.hasUnloaded(this.items));
+    const isMissing = thread.linked || (!log.ahead && thread.hasUnloaded(this.items));
     const canLoad = log.more && log.events.length < MAX_LOADED && !thread.error && client.connection.state === 'online';
     if (isMissing && canLoad && !log.lacksOlder) {
       if (wanted) this.firstNew = null;

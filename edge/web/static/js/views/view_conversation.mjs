@@ -31,7 +31,7 @@ const LEGIBLE = 80; // px of a message that must be in view for it to be seen, u
 const FIRST_NEW = 1000; // events that are loaded at most to show the first new message
 const HELD = 1600; // events held at most while the user scrolls back; beyond, the newest are let go but for
 const NEARBY = 1200; // so many
-const MAX_SKIPPED = 2000; // events in threads that are paged through in a row, before the user has to ask for more
+const MAX_SKIPPED = 2000; // joins that are paged through in a row, before the user has to ask for more
 const FEW_ROWS = 100; // more of them fill any window
 const SEEN_EVERY = 300; // ms between checks of what is in view
 const DATE_FOR = 1500; // ms after scrolling
@@ -194,7 +194,7 @@ export class ConversationView {
       return;
     }
     const { events, more } = c.log;
-    const held = c.log.isSparse ? c.log.size : events.length;
+    const held = c.log.size;
     if (wanted.new && more && held < FIRST_NEW && !Cursor.has(c.newAfter, events[0]) && !c.error && !c.log.lacksOlder) {
       this.client.pages.load(c); // all that is here is new
       return;
@@ -540,8 +540,7 @@ export class ConversationView {
   }
 
   /** Returns how many px from an end of the log the next page is fetched. Merely opening a room or a link needs none. */
-  #margin({ isSparse, ahead }) {
-    if (!isSparse) return NEAR;
+  #margin({ ahead }) {
     if (this.stick) return this.scroller.clientHeight / 2;
     return ahead ? NEAR / 2 : NEAR;
   }
