@@ -91,7 +91,7 @@ func (s *Session) Close() {
 	}
 }
 
-// device opens the device on first use. A failure isn't remembered, because the server may be upgraded.
+// device opens the device on first use. A failure isn't remembered, because it may be temporary.
 func (s *Session) device(ctx context.Context) (*e2e.Device, error) {
 	select {
 	case s.lock <- struct{}{}:

@@ -68,7 +68,7 @@ func (m *model) fetchBacklog(c *conversation) tea.Cmd {
 }
 
 // pageAroundMark returns the messages around a read mark. It returns nil if an unread event sorts before a read one,
-// if the region isn't upgraded, if unread messages are unavailable, or if a request fails. It runs in a request.
+// if unread messages are unavailable, or if a request fails. It runs in a request.
 func (m *model) pageAroundMark(ctx context.Context, conv event.Conv, read event.Cursor) *wire.Page {
 	f := wire.History{Conv: conv, Current: true, Onward: len(read) == 0, Limit: wire.MaxPage}
 	if !f.Onward {
@@ -79,7 +79,7 @@ func (m *model) pageAroundMark(ctx context.Context, conv event.Conv, read event.
 	}
 
 	page, err := m.client.History(ctx, f)
-	if err != nil || !page.Current || len(page.Events) == 0 || page.NewerUnavailable {
+	if err != nil || len(page.Events) == 0 || page.NewerUnavailable {
 		return nil
 	}
 	if f.Onward {

@@ -85,17 +85,6 @@ func TestChangesDoNotSlowOpeningARoom(t *testing.T) {
 	}
 }
 
-func TestRoomOpensInARegionThatIsNotUpgraded(t *testing.T) {
-	perform(t, Config{}, func(t *testing.T, p *play) {
-		p.isOld = true
-		p.look(func(m *model) { m.maxOpenEvents = 150 })
-		p.store(append(written("eu-west", 1, 1, 1), changed(event.KindEdit, 1, 2, 500)...)...)
-		p.joinAt(nil, cursor(0, 500))
-		require.Contains(t, p.screen(), "says 500. (edited)")
-		require.Equal(t, cursor(0, 500), p.mark())
-	})
-}
-
 func TestLateEditDoesNotHideUnreadMessages(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.store(append(written("eu-west", 1, 300, 1), changed(event.KindEdit, 1, 301, 301)...)...)

@@ -110,10 +110,7 @@ func (m *model) findRooms(ctx context.Context, query string) matches {
 		}
 	}
 
-	var refusal *wire.Error
 	switch {
-	case errors.As(err, &refusal) && refusal.Code == wire.CodeUnsupported:
-		return matches{}
 	case err != nil:
 		return matches{remark: "Couldn't search public rooms. " + errorText(err)}
 	case len(page.Unreachable) > 0:

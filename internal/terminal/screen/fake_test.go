@@ -18,7 +18,6 @@ type fake struct {
 	in   *inbox
 	done chan struct{}
 
-	isOld     bool // its region ignores History.Current
 	hasTotals bool // its pages have yesTotals
 
 	mu      sync.Mutex
@@ -71,7 +70,7 @@ func (f *fake) History(_ context.Context, h wire.History) (*wire.Page, error) {
 	f.asked++
 	log := f.logs[h.Conv]
 	page := rawPage(log, h)
-	if h.Current && !f.isOld {
+	if h.Current {
 		page = currentPage(log, h)
 	}
 	if f.hasTotals {

@@ -1,7 +1,6 @@
 package screen
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -12,10 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-const (
-	errGroupSize = userError("Enter 2 to 8 other people. For more, create a room with /room.")
-	errNoGroups  = userError("This server doesn't support group messages yet. Create a room with /room.")
-)
+const errGroupSize = userError("Enter 2 to 8 other people. For more, create a room with /room.")
 
 // openGroup opens the group with some users, and creates it if necessary.
 func (m *model) openGroup(words []string) (tea.Cmd, error) {
@@ -25,19 +21,9 @@ func (m *model) openGroup(words []string) (tea.Cmd, error) {
 		return nil, errGroupSize
 	}
 	return m.create("the group", wire.Create{Kind: event.ConvGroup, Members: names}, func(m *model, err error) tea.Cmd {
-		if lacksGroups(err) {
-			err = errNoGroups
-		}
 		m.showError(err)
 		return nil
 	}), nil
-}
-
-// lacksGroups reports whether an error comes from a region whose upgrade isn't finalized, or from an earlier server,
-// which doesn't know the kind.
-func lacksGroups(err error) bool {
-	refusal, ok := errors.AsType[*wire.Error](err)
-	return ok && (refusal.Code == wire.CodeUnsupported || strings.HasPrefix(refusal.Message, "kind: "))
 }
 
 // othersIn returns whom a direct conversation is with: this user for notes to self, and nobody for a room.

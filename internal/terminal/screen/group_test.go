@@ -38,9 +38,3 @@ func TestGroupIsADirectConversationNamedAfterTheOthers(t *testing.T) {
 		require.Contains(t, p.screen(), "A new message will reopen it.")
 	})
 }
-
-func TestServerWithoutGroupsIsRecognized(t *testing.T) {
-	require.True(t, lacksGroups(&wire.Error{Code: wire.CodeUnsupported}))
-	require.True(t, lacksGroups(&wire.Error{Code: wire.CodeBadRequest, Message: `kind: "group": want "dm" or "room"`}))
-	require.False(t, lacksGroups(&wire.Error{Code: wire.CodeNotFound, Message: "members: no such user"}))
-}

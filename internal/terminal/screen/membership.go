@@ -43,7 +43,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 func (m *model) announceAddition(join *event.Event) tea.Cmd {
 	return m.requestPatiently(func(ctx context.Context) (answerMsg, error) {
 		blocks, err := m.client.Blocks(ctx)
-		isWanted := lacksBlockList(err)
+		isWanted := false
 		if err == nil && !blocks.Incomplete {
 			isWanted = !slices.ContainsFunc(blocks.Users, func(user string) bool {
 				return join.From == user || m.isBotOf(ctx, join.From, user)
@@ -57,12 +57,6 @@ func (m *model) announceAddition(join *event.Event) tea.Cmd {
 			return nil
 		}, err
 	})
-}
-
-// lacksBlockList reports whether an error comes from a server that predates the list of blocks.
-func lacksBlockList(err error) bool {
-	refusal, ok := errors.AsType[*wire.Error](err)
-	return ok && refusal.Code == wire.CodeUnsupported
 }
 
 // applyDMSettings applies this user's settings of a direct conversation, which another device may have changed. Nil

@@ -110,11 +110,16 @@ func TestLateMessagesSurviveARestartAndEnd(t *testing.T) {
 	})
 }
 
+// giveUpBacklogs makes conversations open from their newest page, as after a backlog that has timed out.
+func (p *play) giveUpBacklogs() { p.look(func(m *model) { m.backlogGivenUpAt = time.Now() }) }
+
 func TestBacklogOfTwoRegionsIsNotLate(t *testing.T) {
 	for backlog, want := range map[int]string{150: "us-east says 1.", 1500: "1000+ new messages"} {
 		t.Run(fmt.Sprint(backlog), func(t *testing.T) {
 			perform(t, Config{}, func(t *testing.T, p *play) {
-				p.isOld = backlog > maxUnread
+				if backlog > maxUnread {
+					p.giveUpBacklogs()
+				}
 				p.store(slices.Concat(written("us-east", 1, backlog, 0), written("eu-west", 1, 1, backlog))...)
 				p.joinAt(nil, cursor(uint64(backlog), 1))
 				require.Contains(t, p.screen(), want)
@@ -162,9 +167,9 @@ func TestOnlyMessagesThatCanBeSeenHoldBackTheMark(t *testing.T) {
 	})
 }
 
-func TestLongBacklogOfRawEventsIsNeitherLoadedNorMarkedRead(t *testing.T) {
+func TestLongBacklogThatIsGivenUpIsNeitherLoadedNorMarkedRead(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
-		p.isOld = true
+		p.giveUpBacklogs()
 		p.store(written("eu-west", 1, 1500, 0)...)
 		p.joinAt(nil, cursor(0, 1500))
 		require.Contains(t, p.screen(), "1000+ new messages")

@@ -165,8 +165,6 @@ func (c *conversation) addReactionPage(id event.ID, page *wire.Page) {
 
 	switch {
 	case !isLoaded:
-	case !page.Current: // the client has moved to a region that isn't upgraded
-		c.moreReactions[id] = olderReactions{pages: maxReactionPages}
 	case page.More && len(page.Events) > 0:
 		c.addPaged(page.Events)
 		c.moreReactions[id] = olderReactions{before: page.Events[0].ID(), pages: older.pages + 1}

@@ -150,7 +150,7 @@ func (c *conversation) listUnread(e *event.Event) {
 // addUnreadPage lists a page of the events after the listed ones. head is the head from before the request.
 func (c *conversation) addUnreadPage(page *wire.Page, head event.Cursor) {
 	for _, e := range page.Events {
-		mayBeAhead := page.Current && comesWithMessage(e) // of the next page's messages
+		mayBeAhead := comesWithMessage(e) // of the next page's messages
 		if e.Seq > c.reading.listed.Get(e.Origin) && !mayBeAhead {
 			c.listUnread(e)
 		}

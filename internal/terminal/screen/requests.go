@@ -119,7 +119,7 @@ func (m *model) fetchNearby() tea.Cmd {
 }
 
 // fetchEarlier fetches the newest page of a conversation, or the page before the loaded events. It has messages in
-// their current state, or raw events if a region isn't upgraded.
+// their current state.
 func (m *model) fetchEarlier(c *conversation) tea.Cmd {
 	before := c.oldest
 	return m.history(c, earlierPage, wire.History{Before: before, Current: true}, func(page *wire.Page) {
