@@ -1167,7 +1167,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv', description: 'Omit it for the user''s own set.' }
         records: { type: array, minItems: 1, maxItems: 100, items: { $ref: '#/components/schemas/signedRecord' }, description: 'Up to 192 KiB in all.' }
-        replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. Needs entry version 5, and no `conv`.' }
+        replace: { type: boolean, description: 'Uses the reserve of the user''s set, if the records don''t fit otherwise. Not with `conv`.' }
     client.records:
       type: object
       required: [t, id, sets]
@@ -1197,13 +1197,13 @@ components:
         limit: { $ref: '#/components/schemas/limit' }
         thread: { $ref: '#/components/schemas/eventId', description: 'Return only the thread that contains this event. `dup` events are resolved to the copy that remains. If older replies are unavailable, paging backward still returns the recent ones.' }
         message: { $ref: '#/components/schemas/eventId', description: 'Return only this message, with its latest text. The page is empty if it was deleted. If the message can''t be read right now, the request fails with `unavailable`.' }
-        current: { type: boolean, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn''t upgraded ignores this field and those that need it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content.' }
+        current: { type: boolean, description: 'Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content.' }
         room_only: { type: boolean, description: 'With `current`, leave out the replies that stay in their threads.' }
         since: { $ref: '#/components/schemas/eventId', description: 'With `current`, page forward from this event, which isn''t included.' }
         around: { $ref: '#/components/schemas/eventId', description: 'With `current`, return the messages on both sides of this one, and itself unless it is left out.' }
         reactions: { $ref: '#/components/schemas/eventId', description: 'With `current`, return only the standing reactions to this message. Page backward with `before`.' }
-        local_only: { type: boolean, description: 'Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field.' }
-        totals_only: { type: boolean, description: 'With `reactions`, return the message''s `reaction_totals` instead of events. Earlier servers ignore this field.' }
+        local_only: { type: boolean, description: 'Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out.' }
+        totals_only: { type: boolean, description: 'With `reactions`, return the message''s `reaction_totals` instead of events.' }
     client.invite:
       type: object
       required: [t, id, conv]
@@ -1383,7 +1383,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         text: { type: string, maxLength: 128, description: 'Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored.' }
         limit: { type: integer, minimum: 1, maximum: 50, default: 50 }
-        conv: { $ref: '#/components/schemas/conv', description: 'Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. The user''s own region answers, so this works while other regions are unreachable. The sender must be a member, and can''t be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.' }
+        conv: { $ref: '#/components/schemas/conv', description: 'Search the members of this conversation, whatever `users.directory` is. The user''s own region answers, so this works while other regions are unreachable. The sender must be a member, and can''t be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.' }
     client.push:
       type: object
       required: [t, id, subscription]
@@ -1541,7 +1541,7 @@ components:
         calls: { type: boolean, description: 'The client wants `signal` frames.' }
         listening_ms: { type: integer, minimum: 0, maximum: 9007199254740991, format: int64, description: 'For how long the client has wanted to be connected without a break, while its device was awake and online. Messages that it missed in that time count as late in SLO reports.' }
         progress: { type: boolean, description: 'The client wants `progress` frames.' }
-        no_room_receipts: { type: boolean, description: 'The client declines other members'' read marks in rooms and groups. It still receives its user''s own marks, and those of one-to-one conversations. Earlier servers ignore this field.' }
+        no_room_receipts: { type: boolean, description: 'The client declines other members'' read marks in rooms and groups. It still receives its user''s own marks, and those of one-to-one conversations.' }
         heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Asks for a `heartbeat` frame at least this often, in milliseconds.' }
     client.ping:
       type: object
@@ -1555,7 +1555,7 @@ components:
         heartbeat_ms: { $ref: '#/components/schemas/heartbeatInterval', description: 'Changes the interval that `hello` has asked for. If omitted, the interval stays as it is.' }
     client.sync:
       type: object
-      description: 'Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if `welcome` offers it.'
+      description: 'Each part is a request with its own `id`, limits and response, as if it had been sent alone.'
       required: [t, id]
       properties:
         t: { const: sync }
@@ -1788,7 +1788,7 @@ components:
         key: { $ref: '#/components/schemas/key' }
         kind: { type: string, description: 'A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an event whose content a restored database lacks. In a forward page, it also fills the `seq` of an event that was lost with a region''s commit log.' }
         text: { $ref: '#/components/schemas/text' }
-        data: { $ref: '#/components/schemas/data', description: 'Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5.' }
+        data: { $ref: '#/components/schemas/data', description: 'Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins in an encrypted room have no `invitation`. Old joins may lack it too.' }
         ref: { $ref: '#/components/schemas/eventId' }
         thread: { $ref: '#/components/schemas/eventId', description: 'The first event in the thread. Omitted if it is the same as `ref`.' }
         mentions: { $ref: '#/components/schemas/mentions' }
@@ -1862,7 +1862,7 @@ components:
         t: { const: profiles }
         re: { $ref: '#/components/schemas/id' }
         users: { type: array, items: { $ref: '#/components/schemas/profile' }, description: 'For `users`, in the requested order.' }
-        can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it, and ignore those fields.' }
+        can_set_status: { type: boolean, description: 'The user can set a status and time zone. Sent only if `users` requested their own profile.' }
         incomplete: { type: boolean, description: 'For `find`, the text is so common that matching users may be missing. Ask the user to type more.' }
         conv: { $ref: '#/components/schemas/conv', description: 'For `find`, the conversation whose members were searched.' }
         members: { type: array, items: { $ref: '#/components/schemas/member' }, description: 'With `conv`, the home region and role of each user, in the same order.' }
@@ -1930,7 +1930,7 @@ components:
         incomplete: { type: boolean, description: 'Conversations may be missing, because a part of the region is unavailable. A `goaway` follows when they are back.' }
         now: { $ref: '#/components/schemas/ms', description: 'The server''s time, in Unix milliseconds. Only with `incomplete`.' }
         no_blocks: { type: boolean, description: 'The user blocks nobody, so the client needn''t request `blocks`. Without it, that is unknown.' }
-        sync: { type: boolean, description: 'The server supports the `sync` frame.' }
+        sync: { type: boolean, description: 'The server supports the `sync` frame. Always true.' }
         heartbeats: { type: boolean, description: 'The server will send the `heartbeat` frames that `hello` has asked for.' }
     server.pong:
       type: object
@@ -2003,8 +2003,8 @@ components:
         unread: { $ref: '#/components/schemas/count', description: 'The unread replies, if the user follows the thread. A reply is read once `read` covers it. A reply without `in_thread` is also read once the room''s read mark covers it.' }
         mentions: { $ref: '#/components/schemas/count', description: 'The unread replies whose latest text names the user.' }
         more: { type: boolean, description: 'There are more unread replies. At most 100 are counted.' }
-        unread_in_thread: { $ref: '#/components/schemas/count', description: 'The part of `unread` that isn''t also in the room. Earlier servers leave it out.' }
-        unread_in_room: { $ref: '#/components/schemas/count', description: 'The rest of `unread`. Earlier servers leave it out too.' }
+        unread_in_thread: { $ref: '#/components/schemas/count', description: 'The part of `unread` that isn''t also in the room.' }
+        unread_in_room: { $ref: '#/components/schemas/count', description: 'The rest of `unread`.' }
         mentions_in_thread: { $ref: '#/components/schemas/count', description: 'The part of `mentions` that isn''t also in the room.' }
         incomplete: { type: boolean, description: '`replies` and `participants` may leave out old replies, which only another region has. If that region doesn''t respond within a second, `first` is missing too, and `threads` leaves out a thread that has no newer replies.' }
     server.threads:

@@ -1320,7 +1320,7 @@ type AddRecords struct {
 	Conv event.Conv
 	// Up to 192 KiB in all. See event.CheckRecord.
 	Records []string
-	// Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`.
+	// Uses the reserve of the user's set, if the records don't fit otherwise. Not with `conv`.
 	Replace bool
 }
 
@@ -1678,9 +1678,8 @@ type History struct {
 	// right now, the request fails with `unavailable`.
 	Message event.ID
 	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
-	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
-	// page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless
-	// it still has replies or has only just been deleted. It then has no content.
+	// edit and its standing reactions. References name the copy that remains of a duplicate. A deleted message is left
+	// out, unless it still has replies or has only just been deleted. It then has no content.
 	Current bool
 	// With `current`, leave out the replies that stay in their threads.
 	RoomOnly bool
@@ -1692,9 +1691,9 @@ type History struct {
 	Reactions event.ID
 	// Page backward through only what this region can read by itself. During an outage, this is the only way to reach a
 	// message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing
-	// about the messages that are left out. Earlier servers ignore this field.
+	// about the messages that are left out.
 	LocalOnly bool
-	// With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field.
+	// With `reactions`, return the message's `reaction_totals` instead of events.
 	TotalsOnly bool
 }
 
@@ -3227,10 +3226,10 @@ type Find struct {
 	// anywhere. Case and accents are ignored.
 	Text  string
 	Limit int
-	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
-	// that the response has `conv`. The user's own region answers, so this works while other regions are unreachable.
-	// The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000
-	// members, the server checks at most 1,000 matching users, whether or not they are members.
+	// Search the members of this conversation, whatever `users.directory` is. The user's own region answers, so this
+	// works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot with
+	// a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or
+	// not they are members.
 	Conv event.Conv
 }
 
@@ -3336,8 +3335,7 @@ type Profiles struct {
 	Re uint64
 	// For `users`, in the requested order.
 	Users []Profile
-	// The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it,
-	// and ignore those fields.
+	// The user can set a status and time zone. Sent only if `users` requested their own profile.
 	CanSetStatus bool
 	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
 	Incomplete bool
@@ -4278,7 +4276,7 @@ type Hello struct {
 	// The client wants `progress` frames.
 	Progress bool
 	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
-	// those of one-to-one conversations. Earlier servers ignore this field.
+	// those of one-to-one conversations.
 	NoRoomReceipts bool
 	// Asks for a `heartbeat` frame at least this often, in milliseconds.
 	HeartbeatMS int64
@@ -4422,7 +4420,7 @@ type Welcome struct {
 	Now int64
 	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
 	NoBlocks bool
-	// The server supports the `sync` frame.
+	// The server supports the `sync` frame. Always true.
 	Sync bool
 	// The server will send the `heartbeat` frames that `hello` has asked for.
 	Heartbeats bool
@@ -4748,8 +4746,7 @@ type ConvCursor struct {
 
 // Sync makes the requests of a first screen together.
 //
-// Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if
-// `welcome` offers it.
+// Each part is a request with its own `id`, limits and response, as if it had been sent alone.
 type Sync struct {
 	ID uint64
 	// Users who share no conversation with this user are skipped, and listed in `synced`.
@@ -5013,9 +5010,9 @@ type Thread struct {
 	Mentions int
 	// There are more unread replies. At most 100 are counted.
 	More bool
-	// The part of `unread` that isn't also in the room. Earlier servers leave it out.
+	// The part of `unread` that isn't also in the room.
 	UnreadInThread int
-	// The rest of `unread`. Earlier servers leave it out too.
+	// The rest of `unread`.
 	UnreadInRoom int
 	// The part of `mentions` that isn't also in the room.
 	MentionsInThread int

@@ -138,7 +138,7 @@ export type AddRecordsRequest = {
   conv?: string;
   /** Up to 192 KiB in all. */
   records?: Array<string>;
-  /** Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`. */
+  /** Uses the reserve of the user's set, if the records don't fit otherwise. Not with `conv`. */
   replace?: boolean;
 };
 
@@ -173,7 +173,7 @@ export type HistoryRequest = {
   thread?: string;
   /** Return only this message, with its latest text. The page is empty if it was deleted. If the message can't be read right now, the request fails with `unavailable`. */
   message?: string;
-  /** Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content. */
+  /** Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest edit and its standing reactions. References name the copy that remains of a duplicate. A deleted message is left out, unless it still has replies or has only just been deleted. It then has no content. */
   current?: boolean;
   /** With `current`, leave out the replies that stay in their threads. */
   room_only?: boolean;
@@ -183,9 +183,9 @@ export type HistoryRequest = {
   around?: string;
   /** With `current`, return only the standing reactions to this message. Page backward with `before`. */
   reactions?: string;
-  /** Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. Earlier servers ignore this field. */
+  /** Page backward through only what this region can read by itself. During an outage, this is the only way to reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing about the messages that are left out. */
   local_only?: boolean;
-  /** With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field. */
+  /** With `reactions`, return the message's `reaction_totals` instead of events. */
   totals_only?: boolean;
 };
 
@@ -385,7 +385,7 @@ export type FindRequest = {
   /** Each word must match the start of a word in a display name or username. A word of three or more letters can match anywhere. Case and accents are ignored. */
   text: string;
   limit?: number;
-  /** Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check that the response has `conv`. The user's own region answers, so this works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members. */
+  /** Search the members of this conversation, whatever `users.directory` is. The user's own region answers, so this works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members. */
   conv?: string;
 };
 
@@ -562,7 +562,7 @@ export type HelloRequest = {
   listening_ms?: number;
   /** The client wants `progress` frames. */
   progress?: boolean;
-  /** The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and those of one-to-one conversations. Earlier servers ignore this field. */
+  /** The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and those of one-to-one conversations. */
   no_room_receipts?: boolean;
   /** Asks for a `heartbeat` frame at least this often, in milliseconds. */
   heartbeat_ms?: number;
@@ -914,7 +914,7 @@ export type EventFrame = {
   /** A kind that clients can send, or join, leave, rename, topic, setting, role, pin, unpin, call_started, answered, call_missed, call_declined, call_ended, dup or lost. Later versions may add more. `lost` replaces an event whose content a restored database lacks. In a forward page, it also fills the `seq` of an event that was lost with a region's commit log. */
   kind: string;
   text?: string;
-  /** Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5. */
+  /** Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or `invitation` says how users joined. Joins in an encrypted room have no `invitation`. Old joins may lack it too. */
   data?: string;
   /** An event ID, as `origin/seq`. */
   ref?: string;
@@ -1018,7 +1018,7 @@ export type ProfilesFrame = {
   re: number;
   /** For `users`, in the requested order. */
   users: Array<Profile>;
-  /** The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it, and ignore those fields. */
+  /** The user can set a status and time zone. Sent only if `users` requested their own profile. */
   can_set_status?: true;
   /** For `find`, the text is so common that matching users may be missing. Ask the user to type more. */
   incomplete?: true;
@@ -1115,7 +1115,7 @@ export type WelcomeFrame = {
   now?: number;
   /** The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown. */
   no_blocks?: true;
-  /** The server supports the `sync` frame. */
+  /** The server supports the `sync` frame. Always true. */
   sync?: true;
   /** The server will send the `heartbeat` frames that `hello` has asked for. */
   heartbeats?: true;
@@ -1213,9 +1213,9 @@ export type ThreadFrame = {
   mentions?: number;
   /** There are more unread replies. At most 100 are counted. */
   more?: true;
-  /** The part of `unread` that isn't also in the room. Earlier servers leave it out. */
+  /** The part of `unread` that isn't also in the room. */
   unread_in_thread?: number;
-  /** The rest of `unread`. Earlier servers leave it out too. */
+  /** The rest of `unread`. */
   unread_in_room?: number;
   /** The part of `mentions` that isn't also in the room. */
   mentions_in_thread?: number;

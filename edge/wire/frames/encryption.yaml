@@ -20,7 +20,7 @@ client:
       - name: replace
         number: 4
         type: boolean
-        description: Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`.
+        description: Uses the reserve of the user's set, if the records don't fit otherwise. Not with `conv`.
 
   - name: records
     number: 2001

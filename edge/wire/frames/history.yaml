@@ -45,9 +45,8 @@ client:
         type: boolean
         description: >-
           Page by messages in their current state. `limit` then counts messages and notices, and each comes with its
-          latest edit and its standing reactions. A region that isn't upgraded ignores this field and those that need
-          it, and its page lacks `current`. References name the copy that remains of a duplicate. A deleted message is
-          left out, unless it still has replies or has only just been deleted. It then has no content.
+          latest edit and its standing reactions. References name the copy that remains of a duplicate. A deleted
+          message is left out, unless it still has replies or has only just been deleted. It then has no content.
       - name: room_only
         number: 3801
         type: boolean
@@ -70,12 +69,11 @@ client:
         description: >-
           Page backward through only what this region can read by itself. During an outage, this is the only way to
           reach a message that arrived late and sorts before an unavailable one. The page may have holes, and `more`
-          says nothing about the messages that are left out. Earlier servers ignore this field.
+          says nothing about the messages that are left out.
       - name: totals_only
         number: 4100
         type: boolean
-        description: >-
-          With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field.
+        description: With `reactions`, return the message's `reaction_totals` instead of events.
 
 server:
   - name: page

@@ -120,8 +120,8 @@ server:
         field: Event.Data
         description: >-
           Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or
-          `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version
-          5.
+          `invitation` says how users joined. Joins in an encrypted room have no `invitation`. Old joins may lack it
+          too.
       - { name: ref, number: 11, type: eventId, field: Event.Ref }
       - name: thread
         number: 381

@@ -81,10 +81,10 @@ client:
         number: 4900
         type: conv
         description: >-
-          Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so
-          check that the response has `conv`. The user's own region answers, so this works while other regions are
-          unreachable. The sender must be a member, and can't be a participant or a bot with a limited token. In a room
-          with over 1,000 members, the server checks at most 1,000 matching users, whether or not they are members.
+          Search the members of this conversation, whatever `users.directory` is. The user's own region answers, so this
+          works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot
+          with a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users,
+          whether or not they are members.
 
 server:
   - name: profile
@@ -147,9 +147,7 @@ server:
       - name: can_set_status
         number: 1800
         type: boolean
-        description: >-
-          The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit
-          it, and ignore those fields.
+        description: The user can set a status and time zone. Sent only if `users` requested their own profile.
       - name: incomplete
         number: 3500
         type: boolean

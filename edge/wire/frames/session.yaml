@@ -55,7 +55,7 @@ client:
         type: boolean
         description: >-
           The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
-          those of one-to-one conversations. Earlier servers ignore this field.
+          those of one-to-one conversations.
       - name: heartbeat_ms
         number: 4800
         type: heartbeatInterval
@@ -154,7 +154,7 @@ server:
         number: 4200
         type: boolean
         description: The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
-      - { name: sync, number: 4800, type: boolean, description: The server supports the `sync` frame. }
+      - { name: sync, number: 4800, type: boolean, description: The server supports the `sync` frame. Always true. }
       - name: heartbeats
         number: 4801
         type: boolean

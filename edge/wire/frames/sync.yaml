@@ -2,9 +2,7 @@ client:
   - name: sync
     number: 4800
     summary: Makes the requests of a first screen together.
-    description: >-
-      Each part is a request with its own `id`, limits and response, as if it had been sent alone. Send `sync` only if
-      `welcome` offers it.
+    description: Each part is a request with its own `id`, limits and response, as if it had been sent alone.
     reply: [synced]
     fields:
       - { name: id, number: 1, type: id, required: true }

@@ -82,8 +82,8 @@ server:
       - name: unread_in_thread
         number: 13
         type: count
-        description: The part of `unread` that isn't also in the room. Earlier servers leave it out.
-      - { name: unread_in_room, number: 15, type: count, description: The rest of `unread`. Earlier servers leave it out too. }
+        description: The part of `unread` that isn't also in the room.
+      - { name: unread_in_room, number: 15, type: count, description: The rest of `unread`. }
       - { name: mentions_in_thread, number: 14, type: count, description: The part of `mentions` that isn't also in the room. }
       - name: incomplete
         number: 4000

@@ -2517,7 +2517,7 @@ type AddRecords struct {
 	Conv *string `protobuf:"bytes,2,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
 	// Up to 192 KiB in all.
 	Records []string `protobuf:"bytes,3,rep,name=records,proto3" json:"records,omitempty"`
-	// Uses the reserve of the user's set, if the records don't fit otherwise. Needs entry version 5, and no `conv`.
+	// Uses the reserve of the user's set, if the records don't fit otherwise. Not with `conv`.
 	Replace       *bool `protobuf:"varint,4,opt,name=replace,proto3,oneof" json:"replace,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2724,9 +2724,8 @@ type History struct {
 	// right now, the request fails with `unavailable`.
 	Message *string `protobuf:"bytes,2610,opt,name=message,proto3,oneof" json:"message,omitempty"`
 	// Page by messages in their current state. `limit` then counts messages and notices, and each comes with its latest
-	// edit and its standing reactions. A region that isn't upgraded ignores this field and those that need it, and its
-	// page lacks `current`. References name the copy that remains of a duplicate. A deleted message is left out, unless
-	// it still has replies or has only just been deleted. It then has no content.
+	// edit and its standing reactions. References name the copy that remains of a duplicate. A deleted message is left
+	// out, unless it still has replies or has only just been deleted. It then has no content.
 	Current *bool `protobuf:"varint,3800,opt,name=current,proto3,oneof" json:"current,omitempty"`
 	// With `current`, leave out the replies that stay in their threads.
 	RoomOnly *bool `protobuf:"varint,3801,opt,name=room_only,json=roomOnly,proto3,oneof" json:"room_only,omitempty"`
@@ -2738,9 +2737,9 @@ type History struct {
 	Reactions *string `protobuf:"bytes,3804,opt,name=reactions,proto3,oneof" json:"reactions,omitempty"`
 	// Page backward through only what this region can read by itself. During an outage, this is the only way to reach a
 	// message that arrived late and sorts before an unavailable one. The page may have holes, and `more` says nothing
-	// about the messages that are left out. Earlier servers ignore this field.
+	// about the messages that are left out.
 	LocalOnly *bool `protobuf:"varint,4000,opt,name=local_only,json=localOnly,proto3,oneof" json:"local_only,omitempty"`
-	// With `reactions`, return the message's `reaction_totals` instead of events. Earlier servers ignore this field.
+	// With `reactions`, return the message's `reaction_totals` instead of events.
 	TotalsOnly    *bool `protobuf:"varint,4100,opt,name=totals_only,json=totalsOnly,proto3,oneof" json:"totals_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3885,10 +3884,10 @@ type Find struct {
 	// anywhere. Case and accents are ignored.
 	Text  string  `protobuf:"bytes,2,opt,name=text,proto3" json:"text,omitempty"`
 	Limit *uint64 `protobuf:"varint,3,opt,name=limit,proto3,oneof" json:"limit,omitempty"`
-	// Search the members of this conversation, whatever `users.directory` is. Earlier nodes ignore this field, so check
-	// that the response has `conv`. The user's own region answers, so this works while other regions are unreachable.
-	// The sender must be a member, and can't be a participant or a bot with a limited token. In a room with over 1,000
-	// members, the server checks at most 1,000 matching users, whether or not they are members.
+	// Search the members of this conversation, whatever `users.directory` is. The user's own region answers, so this
+	// works while other regions are unreachable. The sender must be a member, and can't be a participant or a bot with
+	// a limited token. In a room with over 1,000 members, the server checks at most 1,000 matching users, whether or
+	// not they are members.
 	Conv          *string `protobuf:"bytes,4900,opt,name=conv,proto3,oneof" json:"conv,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -4869,7 +4868,7 @@ type Hello struct {
 	// The client wants `progress` frames.
 	Progress *bool `protobuf:"varint,2600,opt,name=progress,proto3,oneof" json:"progress,omitempty"`
 	// The client declines other members' read marks in rooms and groups. It still receives its user's own marks, and
-	// those of one-to-one conversations. Earlier servers ignore this field.
+	// those of one-to-one conversations.
 	NoRoomReceipts *bool `protobuf:"varint,6,opt,name=no_room_receipts,json=noRoomReceipts,proto3,oneof" json:"no_room_receipts,omitempty"`
 	// Asks for a `heartbeat` frame at least this often, in milliseconds.
 	HeartbeatMs   *uint64 `protobuf:"varint,4800,opt,name=heartbeat_ms,json=heartbeatMs,proto3,oneof" json:"heartbeat_ms,omitempty"`
@@ -5073,7 +5072,7 @@ func (x *Ping) GetHeartbeatMs() uint64 {
 }
 
 // Makes the requests of a first screen together. Each part is a request with its own `id`, limits and response, as
-// if it had been sent alone. Send `sync` only if `welcome` offers it.
+// if it had been sent alone.
 type Sync struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -6874,7 +6873,7 @@ type Event struct {
 	Kind string  `protobuf:"bytes,8,opt,name=kind,proto3" json:"kind,omitempty"`
 	Text *string `protobuf:"bytes,9,opt,name=text,proto3,oneof" json:"text,omitempty"`
 	// Opaque content from the sender. In an event from the server, `undo` marks a reversal, and `public` or
-	// `invitation` says how users joined. Joins have no `invitation` in an encrypted room, or before entry version 5.
+	// `invitation` says how users joined. Joins in an encrypted room have no `invitation`. Old joins may lack it too.
 	Data     []byte   `protobuf:"bytes,10,opt,name=data,proto3,oneof" json:"data,omitempty"`
 	Ref      *string  `protobuf:"bytes,11,opt,name=ref,proto3,oneof" json:"ref,omitempty"`
 	Mentions []string `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`
@@ -7518,8 +7517,7 @@ type Profiles struct {
 	Re    uint64                 `protobuf:"varint,1,opt,name=re,proto3" json:"re,omitempty"`
 	// For `users`, in the requested order.
 	Users []*Profile `protobuf:"bytes,2,rep,name=users,proto3" json:"users,omitempty"`
-	// The user can set a status and time zone. Sent only if `users` requested their own profile. Earlier nodes omit it,
-	// and ignore those fields.
+	// The user can set a status and time zone. Sent only if `users` requested their own profile.
 	CanSetStatus *bool `protobuf:"varint,1800,opt,name=can_set_status,json=canSetStatus,proto3,oneof" json:"can_set_status,omitempty"`
 	// For `find`, the text is so common that matching users may be missing. Ask the user to type more.
 	Incomplete *bool `protobuf:"varint,3500,opt,name=incomplete,proto3,oneof" json:"incomplete,omitempty"`
@@ -7956,7 +7954,7 @@ type Welcome struct {
 	Now *uint64 `protobuf:"varint,1101,opt,name=now,proto3,oneof" json:"now,omitempty"`
 	// The user blocks nobody, so the client needn't request `blocks`. Without it, that is unknown.
 	NoBlocks *bool `protobuf:"varint,4200,opt,name=no_blocks,json=noBlocks,proto3,oneof" json:"no_blocks,omitempty"`
-	// The server supports the `sync` frame.
+	// The server supports the `sync` frame. Always true.
 	Sync *bool `protobuf:"varint,4800,opt,name=sync,proto3,oneof" json:"sync,omitempty"`
 	// The server will send the `heartbeat` frames that `hello` has asked for.
 	Heartbeats    *bool `protobuf:"varint,4801,opt,name=heartbeats,proto3,oneof" json:"heartbeats,omitempty"`
@@ -8521,9 +8519,9 @@ type Thread struct {
 	Mentions *uint64 `protobuf:"varint,11,opt,name=mentions,proto3,oneof" json:"mentions,omitempty"`
 	// There are more unread replies. At most 100 are counted.
 	More *bool `protobuf:"varint,12,opt,name=more,proto3,oneof" json:"more,omitempty"`
-	// The part of `unread` that isn't also in the room. Earlier servers leave it out.
+	// The part of `unread` that isn't also in the room.
 	UnreadInThread *uint64 `protobuf:"varint,13,opt,name=unread_in_thread,json=unreadInThread,proto3,oneof" json:"unread_in_thread,omitempty"`
-	// The rest of `unread`. Earlier servers leave it out too.
+	// The rest of `unread`.
 	UnreadInRoom *uint64 `protobuf:"varint,15,opt,name=unread_in_room,json=unreadInRoom,proto3,oneof" json:"unread_in_room,omitempty"`
 	// The part of `mentions` that isn't also in the room.
 	MentionsInThread *uint64 `protobuf:"varint,14,opt,name=mentions_in_thread,json=mentionsInThread,proto3,oneof" json:"mentions_in_thread,omitempty"`
