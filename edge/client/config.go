@@ -34,7 +34,7 @@ type Config struct {
 	// Calls asks for the signals of other clients: see Client.Signal.
 	Calls bool
 	// NoRoomReceipts declines other members' read marks in rooms and groups. The user's own marks and those of
-	// one-to-one conversations still arrive. Earlier servers send all marks.
+	// one-to-one conversations still arrive.
 	NoRoomReceipts bool
 	// KeepCopies delivers each copy of a message that two regions have accepted as the server sends it, instead of the
 	// second one as a dup. It suits an application that merges events with pages of history, by their From and Key.

@@ -17,7 +17,7 @@ var mention = regexp.MustCompile(`(?:^|[^A-Za-z0-9._:@-])[@＠]([A-Za-z0-9._:@-]
 // first event.MaxMentions count.
 //
 // @here and @channel mean @room. The names need not belong to members: the server corrects their case, and ignores
-// others. A server or log of an earlier version ignores the field.
+// others.
 func Mentions(text string) (users []string) { return mentions(text, event.MentionRoom) }
 
 // TypedMentions is Mentions for text that a person has typed: @here means event.MentionActive, as in the web client.

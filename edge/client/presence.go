@@ -45,7 +45,7 @@ func (c *Client) Ping(ctx context.Context, f wire.Ping) (time.Duration, error) {
 }
 
 // restoreSession restores the watched users and the away status in a new session.
-func (c *Client) restoreSession(w *wire.Welcome) {
+func (c *Client) restoreSession() {
 	c.mu.Lock()
 	users := slices.Sorted(maps.Keys(c.watched))
 	away := c.isAway
@@ -56,14 +56,13 @@ func (c *Client) restoreSession(w *wire.Welcome) {
 		c.putUnbounded(&request{id: f.ID, msg: wire.AppendClient(nil, f)})
 	}
 	for part := range slices.Chunk(users, wire.MaxUsers) {
-		c.restoreWatches(part, w.Sync, time.Time{})
+		c.restoreWatches(part, time.Time{})
 	}
 }
 
-// restoreWatches watches users again, in a request that is not sent before the time after. A server with sync skips
-// the users whom this user may no longer watch. Other servers refuse the request, so restoreWatches repeats it in
-// halves until it has found these users, and removes them.
-func (c *Client) restoreWatches(users []string, hasSync bool, after time.Time) {
+// restoreWatches watches users again, in a request that is not sent before the time after. It is part of a sync, so
+// that the server skips the users whom this user may no longer watch. A lasting failure is left to the next session.
+func (c *Client) restoreWatches(users []string, after time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -75,26 +74,13 @@ func (c *Client) restoreWatches(users []string, hasSync bool, after time.Time) {
 		return
 	}
 
-	change := watchChange{users: users, isOn: true}
-	if hasSync {
-		change.syncID = c.newID()
-	}
-
-	r := c.watchRequest(change)
+	r := c.watchRequest(watchChange{users: users, isOn: true, syncID: c.newID()})
 	r.isThrottled = true
 	r.notBefore = after
 	r.answer = func(_ wire.ServerFrame, err error) {
-		var refusal *wire.Error
-		switch {
-		case !errors.As(err, &refusal): // successful, or left to the next session
-		case refusal.Retryable():
+		if refusal, ok := errors.AsType[*wire.Error](err); ok && refusal.Retryable() {
 			pause := max(time.Duration(refusal.RetryMS)*time.Millisecond, minPause)
-			c.restoreWatches(users, hasSync, time.Now().Add(pause))
-		case len(users) > 1:
-			c.restoreWatches(users[:len(users)/2], hasSync, time.Time{})
-			c.restoreWatches(users[len(users)/2:], hasSync, time.Time{})
-		default:
-			c.removeWatched(users)
+			c.restoreWatches(users, time.Now().Add(pause))
 		}
 	}
 

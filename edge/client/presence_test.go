@@ -1,7 +1,6 @@
 package client
 
 import (
-	"slices"
 	"testing"
 	"testing/synctest"
 
@@ -30,20 +29,9 @@ func TestWatchesSurviveReconnect(t *testing.T) {
 			p.cut()
 			p, _ = s.welcome(wire.Welcome{})
 			require.True(t, next[*wire.Ping](p).Away)
-			var answered []string
-			for len(answered) < len(watched) {
-				f := next[*wire.Watch](p)
-				if slices.Contains(f.Users, "cem") {
-					p.send(&wire.Error{Re: f.ID, Code: wire.CodeForbidden, Message: "users: cem"})
-					if len(f.Users) == 1 {
-						answered = append(answered, "cem")
-					}
-					continue
-				}
-				p.send(&wire.OK{Re: f.ID})
-				answered = append(answered, f.Users...)
-			}
-			require.ElementsMatch(t, watched, answered)
+			f := next[*wire.Sync](p)
+			require.Equal(t, watched, f.Watch.Users)
+			p.send(&wire.OK{Re: f.Watch.ID}, &wire.Synced{Re: f.ID, Skipped: []string{"cem"}})
 			synctest.Wait()
 		}
 	})
@@ -65,8 +53,7 @@ func TestARepeatedWatchDoesNotUndoALaterUnwatch(t *testing.T) {
 			p.send(&wire.Error{Re: f.ID, Code: wire.CodeRateLimited, RetryMS: 500})
 			synctest.Wait()
 		}
-		expect := func(users ...string) *wire.Watch {
-			f := next[*wire.Watch](p)
+		expect := func(f *wire.Watch, users ...string) *wire.Watch {
 			require.Equal(t, users, f.Users)
 			return f
 		}
@@ -78,32 +65,15 @@ func TestARepeatedWatchDoesNotUndoALaterUnwatch(t *testing.T) {
 		shed(unanswered)
 		shed(watch("bob", "cem", "dan", "eve"))
 		unwatch("eve")
-		p.send(&wire.OK{Re: expect("bob", "cem", "dan").ID})
+		p.send(&wire.OK{Re: expect(next[*wire.Watch](p), "bob", "cem", "dan").ID})
 		synctest.Wait()
 
 		p.cut()
 		p, _ = s.welcome(wire.Welcome{})
-		restored := expect("bob", "cem", "dan")
+		restored := expect(next[*wire.Sync](p).Watch, "bob", "cem", "dan")
 		unwatch("dan")
 		shed(restored)
 		unwatch("cem")
-		expect("bob")
-	})
-}
-
-func TestWatchesAreRestoredWithASync(t *testing.T) {
-	play(t, nil, func(t *testing.T, s *server, c *Client, _ *record) {
-		p, _ := s.welcome(wire.Welcome{})
-		go func() { p.send(&wire.OK{Re: next[*wire.Watch](p).ID}) }()
-		require.NoError(t, c.Watch(t.Context(), "bob", "cem"))
-
-		for _, watched := range [][]string{{"bob", "cem"}, {"bob"}} {
-			p.cut()
-			p, _ = s.welcome(wire.Welcome{Sync: true})
-			f := next[*wire.Sync](p)
-			require.Equal(t, watched, f.Watch.Users)
-			p.send(&wire.OK{Re: f.Watch.ID}, &wire.Synced{Re: f.ID, Skipped: watched[1:]})
-			synctest.Wait()
-		}
+		expect(next[*wire.Sync](p).Watch, "bob")
 	})
 }

@@ -211,8 +211,7 @@ func replyAs[A wire.ServerFrame](f wire.ServerFrame, err error) (A, error) {
 // History returns a page of a conversation. Handlers.Event does not receive its events.
 //
 // To show a conversation, set f.Current. The limit then counts messages, and each comes with its latest edit and its
-// reactions. If the page's Current is false, a region isn't upgraded yet: it has returned raw events, and ignored
-// Since, Around, RoomOnly and Reactions.
+// reactions.
 //
 // In an outage, a page may be short, with OlderUnavailable or NewerUnavailable. Only More says whether it is the last.
 func (c *Client) History(ctx context.Context, f wire.History) (*wire.Page, error) {

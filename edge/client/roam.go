@@ -211,8 +211,7 @@ func (l *connection) reportDistances(measured map[string]float64) {
 // unreachable is the distance to a node that is not ready.
 const unreachable = time.Hour
 
-// A node that is ready keeps its clients, but only one in service should get others. Nodes of 1.2.0 and earlier don't
-// tell the two apart.
+// A node that is ready keeps its clients, but only one in service should get others.
 const readyPath, inServicePath = "/readyz", "/readyz?dns"
 
 // distance returns the round trip to a node, if it passes the check at a path.

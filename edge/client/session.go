@@ -35,7 +35,7 @@ func (c *Client) startSession(url string, w *wire.Welcome) {
 		c.finishList()
 	}
 
-	c.restoreSession(w)
+	c.restoreSession()
 	c.announceRecords(nil)
 
 	c.mu.Lock()

@@ -28,7 +28,6 @@ func (c *Client) MarkThread(
 }
 
 // Threads returns a page of the threads that this user follows. For the next page, set After to the response's Next.
-// It fails with wire.CodeUnsupported in a region that doesn't store follows.
 func (c *Client) Threads(ctx context.Context, f wire.ListThreads) (*wire.Threads, error) {
 	f.ID = c.newID()
 	return replyAs[*wire.Threads](c.roundTrip(ctx, &f))

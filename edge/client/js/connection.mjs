@@ -7,9 +7,8 @@
 //
 // The requests that listeners make during a welcome go out as one frame (sync.mjs).
 //
-// It asks the server for heartbeats, and pings only if one is overdue or there is something to report. A server that sends none
-// is pinged regularly. If nothing arrives while a send waits for its answer, it probes the node with a ping, and reconnects if
-// that stays silent too.
+// It asks the server for heartbeats, and pings only if one is overdue or there is something to report. If nothing
+// arrives while a send waits for its answer, it probes the node with a ping, and reconnects if that stays silent too.
 //
 // Each part of a frame restarts the deadlines. Where progress is invisible, they grow: with the size of a request, and
 // with each connection that is given up. After a handshake that got no answer, the next has a smaller hello or uses an
@@ -514,7 +513,7 @@ export class Connection {
   }
 
   #schedulePing() {
-    const quiet = this.welcome.heartbeats ? this.heartbeatMs + HEARTBEAT_LATE : PING_EVERY;
+    const quiet = this.heartbeatMs + HEARTBEAT_LATE;
     this.#timer('ping', this.pings < PING_FIRST_COUNT ? PING_FIRST : quiet, () => this.#ping());
   }
 
@@ -719,7 +718,7 @@ export class Connection {
       this.#timer('answer', within, () => this.#giveUp('the server stopped responding'));
     }
     const ping = { t: 'ping' };
-    if (this.welcome.heartbeats && this.#wantedHeartbeat() !== this.heartbeatMs) {
+    if (this.#wantedHeartbeat() !== this.heartbeatMs) {
       this.heartbeatMs = this.#wantedHeartbeat();
       ping.heartbeat_ms = this.heartbeatMs;
     }

@@ -96,7 +96,7 @@ export interface Options {
   device?: string;
   /** Receive `signal` frames. */
   calls?: boolean;
-  /** Decline other members' `mark` frames in rooms and groups. Earlier servers still send them. */
+  /** Decline other members' `mark` frames in rooms and groups. */
   noRoomReceipts?: boolean;
   /** Whether the user is away at first. Like `setAway`, it stops the client from following `document.hidden`. */
   away?: boolean;

@@ -50,7 +50,7 @@ export class Transport {
     return this.isStream ? this.carrier.isPartial : this.pieces.isPartial;
   }
 
-  // hidesProgress reports whether a frame may be arriving unseen, as from an earlier server.
+  // hidesProgress reports whether a frame may be arriving unseen, as on a device that can't read pieces.
   get hidesProgress() {
     return !this.isStream && this.carrier.protocol !== PIECES;
   }

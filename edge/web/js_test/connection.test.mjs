@@ -331,7 +331,7 @@ async function misrouted(better, pingMs = 90) {
 test('a page whose pings are quick measures nothing, and reports their round trip', async () => {
   const t = await misrouted(undefined, 15);
   t.asked.clear();
-  await t.time.pass(16_000);
+  await t.time.pass(17_500);
   assert.deepEqual([t.net.last().take('ping')[0].rtt, [...t.asked]], [{ 'us-east': 15 }, []]);
 });
 

@@ -9,7 +9,7 @@ import { base64url, bytesOf, decrypterWith, encrypterTo, newIdentity } from '../
 import { parseRecord } from '../../client/js/e2e/records.mjs';
 import { idOf } from '../../client/js/order.mjs';
 import { addition, forge, keysOf, newKeys, plant, recordsOf, upload, withheld } from './e2e_forgery.mjs';
-import { read, refusal, serveWithoutTimers, states } from './e2e_server.mjs';
+import { read, serveWithoutTimers, states } from './e2e_server.mjs';
 
 const MAX = Number.MAX_SAFE_INTEGER;
 
@@ -89,18 +89,6 @@ test('a revocation that found the set full is uploaded when it is repeated', asy
   server.sets.delete('alice');
   await alice.refresh();
   assert.equal(server.set('alice').size, 0, 'restoring old records never uses the reserve');
-});
-
-test('what an older server drops to make room is restored at once', async (t) => {
-  const { server, alice, stolen } = await theft(t);
-  server.announces = false;
-  const before = [...server.set('alice')];
-  server.intercept = ({ t: type, replace }) => {
-    if (replace) server.sets.delete('alice');
-    else if (type === 'add_records' && server.set('alice').has(before[0])) throw refusal('too_large');
-  };
-  await alice.revoke(stolen.id);
-  assert.equal(server.set('alice').size, before.length + 2);
 });
 
 for (const n of [MAX - 2, MAX]) {

@@ -7,7 +7,7 @@ import { Connection } from '../../client/js/connection.mjs';
 import { FakeTime, sockets, welcome } from './fake.mjs';
 
 /** Returns a connection whose first pings are answered. `page` has what it reports. */
-async function start({ heartbeats = true, ...page } = {}) {
+async function start(page = {}) {
   const [time, net] = [new FakeTime(), sockets()];
   const connection = new Connection({
     url: 'https://chat.test',
@@ -21,7 +21,7 @@ async function start({ heartbeats = true, ...page } = {}) {
   connection.open();
   const socket = net.last();
   socket.open();
-  const hello = await socket.answer('hello', welcome({ heartbeats }));
+  const hello = await socket.answer('hello', welcome());
   await socket.pong();
   await time.pass(400);
   await socket.pong();
@@ -30,10 +30,8 @@ async function start({ heartbeats = true, ...page } = {}) {
     await time.pass(ms);
     await socket.frame({ t: 'heartbeat', now: time.t });
   };
-  if (heartbeats) {
-    await beatAfter(10_000);
-    await socket.pong(); // it has reported its round trip
-  }
+  await beatAfter(10_000);
+  await socket.pong(); // it has reported its round trip
   return { connection, socket, time, page, hello, beatAfter };
 }
 
@@ -88,14 +86,6 @@ test('a change of away that nobody has announced goes with the next heartbeat', 
   assert.equal((await socket.answer('ping', { t: 'pong' })).away, true);
   await beatAfter(15_000);
   assert.deepEqual(socket.sent, []);
-});
-
-test('an earlier server is pinged every 15 s, also by a hidden page', async () => {
-  const { socket, time } = await start({ heartbeats: false, isHidden: true });
-  for (let i = 0; i < 3; i++) {
-    await time.pass(15_000);
-    assert.equal((await socket.answer('ping', { t: 'pong' })).heartbeat_ms, undefined);
-  }
 });
 
 test('the clock follows the least delayed of the latest heartbeats', () => {

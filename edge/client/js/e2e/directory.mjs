@@ -262,8 +262,7 @@ export class Directory {
     const unsent = new Set(set.saved.unsent);
     try {
       if (owner.conv) await this.#upload(set, records);
-      // An older server has no reserve, and drops records instead. The read restores them.
-      else if (await this.#uploadNew(set, set.records.filter(({ id }) => unsent.has(id)))) await this.sync([owner]);
+      else await this.#uploadNew(set, set.records.filter(({ id }) => unsent.has(id)));
     } catch (error) {
       this.#fail(entry, error);
       throw error;
@@ -275,10 +274,9 @@ export class Directory {
    * a thief can't prevent a revocation or a reset by filling the set.
    * @param {RecordSet} set
    * @param {SignedRecord[]} records
-   * @returns {Promise<boolean>} whether the set was full
    */
   async #uploadNew(set, records) {
-    if (records.length === 0) return false;
+    if (records.length === 0) return;
     const fits = (/** @type {true | undefined} */ replace) => this.#upload(set, records, replace).then(
       () => true, (error) => (codeOf(error) === 'too_large' ? false : Promise.reject(error)));
     const isFull = !await fits(undefined);
@@ -286,7 +284,6 @@ export class Directory {
     if (isFull) this.invalidate(set.owner);
     const sent = new Set(records.map(({ id }) => id));
     await set.update(({ unsent }) => ({ unsent: unsent?.filter((id) => !sent.has(id)) }));
-    return isFull;
   }
 
   /**
