@@ -196,7 +196,8 @@ async function search(s, isForWord) {
   s.expect('more results', [Boolean(messages.more), messages.state], [more, '']);
   for (const result of query === word ? messages.results : []) {
     const matches = excerpt(result).filter(({ isMatch }) => isMatch).map(({ text }) => text);
-    s.expect('excerpt', [excerpt(result).map(({ text }) => text).join(''), matches], [result.event.text, [word]]);
+    const start = excerpt(result).map(({ text }) => text).join('').slice(0, 100); // a long one is clipped
+    s.expect('excerpt', [start, matches], [result.event.text.slice(0, 100), [word]]);
     s.expect('words', messages.wordsOf(idOf(result.event)), [word]);
   }
 
