@@ -105,9 +105,9 @@ func (l *Listener) handshake(ctx context.Context, conn net.Conn) net.Conn {
 	}
 }
 
-// undecidedConn is a connection that has negotiated HTTP/2, but may speak HTTP/1.1. Released Go clients do that if
-// they share their tls.Config with an http.Transport, which adds "h2" to it. This type hides TLS from net/http, which
-// then chooses the protocol by the first bytes.
+// undecidedConn is a connection that has negotiated HTTP/2, but may speak HTTP/1.1. A layer 4 load balancer that
+// terminates TLS negotiates with the node by itself, and then passes on whatever its client speaks, which is HTTP/1.1
+// for a WebSocket. This type hides TLS from net/http, which then chooses the protocol by the first bytes.
 type undecidedConn struct {
 	net.Conn // a *tls.Conn
 
