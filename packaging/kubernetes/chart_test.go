@@ -214,6 +214,5 @@ func TestMigrationJobHasNoPassword(t *testing.T) {
 	text := render(t, "migrate.yaml", "env[0].name=PARLEY_STORE_URL,env[0].valueFrom.secretKeyRef.name=database")
 	require.Contains(t, text, "kind: Job")
 	require.NotContains(t, text, "--store")
-	// Earlier images need the flag.
 	require.Contains(t, render(t, "migrate.yaml", "config.store.url=postgres://parley@db:5432/parley"), "--store")
 }

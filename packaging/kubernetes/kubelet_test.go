@@ -254,9 +254,6 @@ func (k *kubelet) isReady(p *process) bool {
 		ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
 		defer cancel()
 		command := slices.Concat(c.StartupProbe.Exec.Command[1:], []string{"--admin", "http://" + p.ip + ":9080"})
-		if command[1] == "--gate" { // what the probe means in a pod, where it needs no --admin: see cmd/parley
-			command[1] = "--caught-up"
-		}
 		p.begun = exec.CommandContext(ctx, k.program, command...).Run() == nil
 		return false
 	}

@@ -62,7 +62,6 @@ func TestChartTakesVotersAndShards(t *testing.T) {
 		set := render(t, "statefulset.yaml", values)
 		require.Contains(t, set, "\n  replicas: "+want.pods+"\n", values)
 		require.Equal(t, want.replicas > 0, strings.Contains(set, "PARLEY_AVAILABILITY_ZONE"), values)
-		require.Equal(t, want.replicas == 0, strings.Contains(set, "status, --gate]"), values)
 	}
 	out, err := exec.CommandContext(t.Context(), "helm", "template", "parley", "--set", baseValues+",voters=2").CombinedOutput()
 	require.Error(t, err)

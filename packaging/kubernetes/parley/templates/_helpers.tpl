@@ -101,7 +101,7 @@ the placement table says who votes, so a change of log.voters restarts nothing e
 {{- if and (lt $after $before) (ne $after (int .Values.removedVotersAbove)) }}
 {{- fail (printf "voters: %d: the region has %d. Run scale-voters, which first moves the shards off the others" $after $before) }}
 {{- end }}
-{{- /* The region stays placed without the setting, but would lose this check, its zones and its startup probe. */}}
+{{- /* The region stays placed without the setting, but would lose this check and its zones. */}}
 {{- with dig "log" "replicas" 0 $installed }}
 {{- if not (include "parley.config" $ | fromYaml).log.replicas }}
 {{- fail (printf "config.log.replicas: missing: want %v, because placement can't be turned off" .) }}

@@ -1,6 +1,5 @@
 {{- include "parley.checkVoters" . }}
 {{- include "parley.checkStorage" . }}
-{{- $placed := (include "parley.config" . | fromYaml).log.replicas }}
 {{- $turn := include "parley.turn" . | fromYaml }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -91,8 +90,7 @@ spec:
             limits: { memory: {{ .Values.memoryMiB }}Mi }
           # Not ready before the node has the log that it missed, so that no update takes the next voter away too early. That may take hours.
           startupProbe:
-            {{- /* With placed shards, --gate fails while any voter is down, and earlier versions lack --caught-up. */}}
-            exec: { command: [/usr/bin/parley, status, {{ if $placed }}--caught-up{{ else }}--gate{{ end }}] }
+            exec: { command: [/usr/bin/parley, status, --caught-up] }
             periodSeconds: 5
             timeoutSeconds: 5
             failureThreshold: 17280
@@ -100,7 +98,7 @@ spec:
             {{- /* The kubelet sends no PROXY header, and its address may be in edge.proxies. */}}
             {{- $hasProxies := (.Values.config.edge | default dict).proxies | empty | not }}
             {{- if eq (.Values.readinessPort | default (ternary "metrics" "clients" $hasProxies)) "metrics" }}
-            httpGet: { path: "/livez?ready", port: metrics } # earlier images would answer /readyz with 404
+            httpGet: { path: /readyz, port: metrics }
             {{- else }}
             httpGet: { path: /readyz, port: clients, scheme: HTTPS }
             {{- end }}
