@@ -11,22 +11,14 @@ read_databases() {
   mapfile -t all < <(jq -r 'keys[]' <<<"$machines")
 }
 
-# Makes the current region's database nodes fetch the CAs, which those of earlier modules do only daily, and prints
-# their names.
-refresh_databases() {
-  local node
+# Prints the names of the current region's database nodes.
+list_databases() {
   read_databases
-  for node in "${all[@]}"; do
-    on "$node" sudo systemctl start cockroach-refresh >&2 || echo "Warning: $node has not fetched the CA of $name." >&2
-    echo "$node"
-  done
+  echo "${all[*]}"
 }
 
 # as_root NODE ARGUMENT...: runs cockroach as the SQL user root. It would wait forever for a cluster that isn't there.
 as_root() { on "$1" "sudo timeout 60 cockroach-root $(printf '%q ' "${@:2}")"; }
-
-# has_root_program STATE: reports whether as_root works on the database nodes in a Terraform state.
-has_root_program() { [[ $1 == *cockroach-root* ]]; }
 
 # initialized NODE: a check that initializes the cluster, unless that has been done.
 initialized() {
@@ -60,11 +52,6 @@ create_database() {
   local table found is_new=$1
   read_databases
   [ ${#all[@]} != 0 ] || return 0
-  found=$(terraform state pull)
-  if ! has_root_program "$found"; then
-    echo "The database nodes of $name are from earlier modules, so set them up by hand: see docs/operate/cockroachdb.md" >&2
-    return
-  fi
   if [ "$1" ]; then await initialized "${all[0]}"; fi
   await joined "${all[0]}"
   if [[ $is_new && -z $(field stage) ]]; then # a database that is in service keeps its operator's settings
@@ -92,7 +79,7 @@ create_database() {
 set_up_database() {
   local other found is_first=1
   for other in "${others[@]}"; do
-    found=$(in_region "$other" refresh_databases)
+    found=$(in_region "$other" list_databases)
     if [ "$found" ]; then is_first=; fi
   done
   in_region "$name" create_database "$is_first"

@@ -103,20 +103,11 @@ apply_protection() {
   if [ ${#database_regions[@]} -ge 3 ]; then await spread "${all[0]}"; fi
 }
 
-# protect_database [REGION]: goes through a region that is staying or, if all their nodes are too old, through REGION.
+# Applies the protection through a region that is staying.
 protect_database() {
-  local region state
   check_backup_destinations
   [ ${#database_regions[@]} != 0 ] || return 0
-  for region in "${database_regions[@]}" "$@"; do
-    state=$(in_region "$region" terraform state pull)
-    if has_root_program "$state"; then
-      in_region "$region" apply_protection
-      return
-    fi
-  done
-  echo "Warning: the database nodes are from earlier modules. Schedule backups and spread the system ranges by hand:" \
-    "see docs/operate/cockroachdb.md" >&2
+  in_region "${database_regions[0]}" apply_protection
 }
 
 print_database_risks() {

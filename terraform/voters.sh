@@ -66,12 +66,6 @@ await_configuration() { sleep "${REFRESH_SECONDS:-150}"; }
 
 # Restarts all of the region's nodes, one at a time.
 restart_nodes() {
-  local commands
   read_voters
-  commands=$(on "${all[0]}" parley admin --help)
-  if [[ $commands == *restart* ]]; then
-    on "${all[0]}" parley admin restart
-  else
-    echo "Warning: this version of Parley lacks parley admin restart. Restart the nodes in $AWS_REGION yourself." >&2
-  fi
+  on "${all[0]}" parley admin restart
 }

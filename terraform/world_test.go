@@ -175,7 +175,7 @@ func TestAddRegionSetsUpTheDatabaseBeforeItsLinksAndInitializesItOnlyOnce(t *tes
 	t.Parallel()
 	for databases, want := range map[string]string{
 		"sa-east":         "initialize, database nodes join, create database, migrate, statistics",
-		"sa-east eu-west": "refresh eu-west, database nodes join, migrate",
+		"sa-east eu-west": "database nodes join, migrate",
 	} {
 		c := newCheckout(t, twoRegions)
 		c.write("regions/sa-east/outputs.tf", "/*\n  cockroach = {}\n*/\n")
@@ -192,17 +192,14 @@ func TestAddRegionSetsUpTheDatabaseBeforeItsLinksAndInitializesItOnlyOnce(t *tes
 
 func TestAddRegionLeavesADatabaseInServiceAlone(t *testing.T) {
 	t.Parallel()
-	for file, want := range map[string]string{"earlier-modules": "set them up by hand", "unused": "is in service"} {
-		c := newCheckout(t, twoRegions+thirdRegion)
-		c.write("regions/sa-east/outputs.tf", "/*\n  cockroach = {}\n*/\n")
-		c.write("databases", "sa-east")
-		c.write("events", "create database\nlink eu-west\n")
-		c.write(file, "")
-		out, err := c.run(addThird+" --yes", "WAIT_MINUTES=1")
-		require.NoError(t, err, out)
-		require.Contains(t, out, want)
-		require.NotContains(t, c.events(), "statistics")
-	}
+	c := newCheckout(t, twoRegions+thirdRegion)
+	c.write("regions/sa-east/outputs.tf", "/*\n  cockroach = {}\n*/\n")
+	c.write("databases", "sa-east")
+	c.write("events", "create database\nlink eu-west\n")
+	out, err := c.run(addThird+" --yes", "WAIT_MINUTES=1")
+	require.NoError(t, err, out)
+	require.Contains(t, out, "is in service")
+	require.NotContains(t, c.events(), "statistics")
 }
 
 func TestAddRegionPausesForTheSettingsOfTheFirstRegion(t *testing.T) {
