@@ -119,7 +119,6 @@ func TestFramesAreCompressedOnlyIfTheWorldSaysSo(t *testing.T) {
 	require.Equal(t, want.Advertise, got.Advertise)
 }
 
-// The nodes of an existing installation may be too old for HTTP/2.
 func TestLoadBalancerOffersHTTP2OnlyIfTheWorldSaysSo(t *testing.T) {
 	inputs := region(t, "us-east")
 	edge := called(t, open(t, "modules/region", inputs), "edge")

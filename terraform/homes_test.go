@@ -8,7 +8,6 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// Earlier versions reject the key, so the configuration of an existing installation must not have it.
 func TestHomesFollowUsersOnlyIfTheWorldSaysSo(t *testing.T) {
 	for _, isOn := range []bool{false, true} {
 		inputs := region(t, "us-east")

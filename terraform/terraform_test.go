@@ -149,7 +149,7 @@ func TestConfigurationIsAcceptedByParley(t *testing.T) {
 	}
 }
 
-// Nodes open the port for metrics only if metrics_from is set. Otherwise earlier versions accept the configuration too.
+// Nodes open the port for metrics only if metrics_from is set.
 func TestMetricsAreForTheNetworksOfPrometheus(t *testing.T) {
 	for listen, inputs := range map[string]map[string]cty.Value{
 		"":      region(t, "us-east"),

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/config"
 )
 
-// Earlier versions reject the section.
 func TestRegionWithoutRelaysHasNoTURNSettings(t *testing.T) {
 	text, err := open(t, "modules/region", region(t, "us-east")).refer("module", []string{"config", "yaml"})
 	require.NoError(t, err)

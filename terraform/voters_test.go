@@ -38,7 +38,7 @@ func TestVotersAreSpreadOverZonesAndShareTheShards(t *testing.T) {
 		require.NoError(t, err)
 		require.Len(t, c.Log.Voters, count)
 		require.Equal(t, replicas, c.Log.Replicas, "%d voters", count)
-		require.Equal(t, replicas > 0, strings.Contains(text.AsString(), "replicas"), "earlier versions reject the key")
+		require.Equal(t, replicas > 0, strings.Contains(text.AsString(), "replicas"))
 		require.Less(t, len(text.AsString()), 8<<10, "the limit of a parameter")
 
 		voters := called(t, root, "voters")

@@ -16,7 +16,7 @@ locals {
   all = merge(
     local.common,
     var.objectives ? { admin = { objectives_file = "slo.yaml" } } : {},
-    var.follow_users ? { homes = { follow_users = true } } : {}, # earlier versions reject the key
+    var.follow_users ? { homes = { follow_users = true } } : {},
     { for key in var.compression ? ["edge"] : [] : key => merge(local.common.edge, { compression = true }) },
     var.standby == null ? {} : { standby = var.standby },
     {
@@ -25,7 +25,6 @@ locals {
     },
   )
 
-  # Left out rather than null where it isn't needed, because earlier versions reject the key.
   placement = contains([1, 3, 5], length(var.voters)) ? {} : { replicas = 3 }
 
   common = {

@@ -79,7 +79,6 @@ data "aws_iam_policy_document" "relay" {
 locals {
   parameters_arn = dirname(aws_ssm_parameter.this["parley.yaml"].arn)
 
-  # Voters have the role that earlier versions gave to all instances. Those keep working until they are replaced.
   roles = merge(
     { voter = "parley-${var.name}", edge = "parley-${var.name}-edge" },
     var.has_relays ? { relay = "parley-${var.name}-turn" } : {},

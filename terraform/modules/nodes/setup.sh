@@ -14,7 +14,7 @@ printf '%s\n' "AWS_DEFAULT_REGION=$aws_region" "region=$region" "role=$role" "au
 {
   echo "PARLEY_NODE=$node"
   if [ "$role" = relay ]; then
-    parley-relay-variables /etc/parley "$region" "$relay"
+    tr ' ' '\n' <<<"$relay PARLEY_TURN_ONLY=true"
   else
     printf '%s\n' "PARLEY_PEER_ADVERTISE=$address:7946" "PARLEY_GOSSIP_ADVERTISE=$address:7947"
   fi

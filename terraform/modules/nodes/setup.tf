@@ -19,7 +19,7 @@ locals {
     name => "install -m 755 /dev/stdin /usr/local/sbin/${name} <<'END'\n${file("${path.module}/programs/${name}")}END"
   }
   # Database nodes don't need these, and user data is limited to 16 KiB.
-  node_programs = ["parley-refresh", "parley-relay-variables"]
+  node_programs = ["parley-refresh"]
 
   # Shell commands. What is in quotes has none itself: names, addresses and checksums.
   tools = join("\n", concat(

@@ -17,9 +17,9 @@ variable "world" {
 
     follow_users = optional(bool, false) # homes.follow_users of all regions
     compression  = optional(bool, false) # edge.compression of all regions
-    http2        = optional(bool, false) # load balancers offer HTTP/2, which releases before entry version 7 lack
+    http2        = optional(bool, false) # load balancers offer HTTP/2
     storage      = optional(bool, false) # each region has buckets for its files and scheduled backups
-    accounts     = optional(bool, false) # built-in accounts. Replace voters from earlier modules first: they would log the setup link
+    accounts     = optional(bool, false) # built-in accounts
 
     database_backups = optional(list(string)) # the regions or S3 addresses to which add-region schedules CockroachDB's backups
 
