@@ -20,6 +20,11 @@ if [ "$1" = output ]; then echo '{"us-east-1": "i-1", "us-east-2": "i-2", "us-ea
 `,
 	"ssh": `#!/bin/bash
 cd "$(dirname "$0")"
+if [[ $* == *journalctl* ]]; then
+  [ -e refusal ] || exit 255
+  echo "time=$(date +%N) $(cat refusal)"
+  exit
+fi
 next=$(ls status-* | head -n 1)
 echo "$(grep -o 'admin@[^ ]*' <<<"$*") $(cat "$next")" >>log
 case $(cat "$next") in
@@ -36,18 +41,41 @@ echo "{\"nodes\": [{\"node\": \"us-east-1\", \"ready\": $ready}, {\"node\": \"us
 `,
 }
 
-func TestReplaceVotersGoesOnOnceTheLastHasCaughtUp(t *testing.T) {
-	slowtest.Mark(t, "check-terraform")
+// useStandins puts the stand-ins in PATH, with the statuses that they report in turn. It returns their directory.
+func useStandins(t *testing.T, statuses string) string {
+	t.Helper()
 	dir := t.TempDir()
 	for name, text := range standins {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o755))
 	}
-	// us-east-1 has failed: that keeps no one from replacing it, and everyone from replacing another.
-	for n, status := range strings.Fields("away silent away behind fine away fine fine") {
+	for n, status := range strings.Fields(statuses) {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, "status-"+string(rune('a'+n))), []byte(status), 0o600))
 	}
 	t.Setenv("PATH", dir+":"+os.Getenv("PATH"))
 	t.Setenv("INTERVAL", "0")
+	return dir
+}
+
+func TestReplaceVotersStaysAtAVoterThatExitsAndSaysWhyOnce(t *testing.T) {
+	slowtest.Mark(t, "check-terraform")
+	const refusal = `level=ERROR msg="node stopped" err="stop all nodes of all regions first"`
+	dir := useStandins(t, "fine away away away fine")
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "refusal"), []byte(refusal), 0o600))
+	out, err := exec.CommandContext(t.Context(), "./replace-voters", "us-east-1").CombinedOutput()
+	require.NoError(t, err, string(out))
+	require.Equal(t, 1, strings.Count(string(out), "us-east-1 has logged: "+refusal), string(out))
+
+	dir = useStandins(t, "fine away")
+	t.Setenv("WAIT_MINUTES", "0")
+	out, err = exec.CommandContext(t.Context(), "./replace-voters").CombinedOutput()
+	require.Error(t, err, string(out))
+	require.Equal(t, 1, strings.Count(readFile(t, filepath.Join(dir, "log")), "apply"))
+}
+
+func TestReplaceVotersGoesOnOnceTheLastHasCaughtUp(t *testing.T) {
+	slowtest.Mark(t, "check-terraform")
+	// us-east-1 has failed: that keeps no one from replacing it, and everyone from replacing another.
+	dir := useStandins(t, "away silent away behind fine away fine fine")
 	out, err := exec.CommandContext(t.Context(), "./replace-voters", "us-east-1", "us-east-2").CombinedOutput()
 	require.NoError(t, err, string(out))
 	log, err := os.ReadFile(filepath.Join(dir, "log"))
