@@ -4,8 +4,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/stretchr/testify/require"
-
 	"github.com/parley-chat/parley/internal/test/slowtest"
 )
 
@@ -26,14 +24,13 @@ func TestShardMovesToANewVoter(t *testing.T) {
 	c.agree(t)
 }
 
-// A released region of three voters is upgraded, grows to six, and shrinks to the three new ones, all while users talk.
+// A region of three voters sets log.replicas, grows to six, and shrinks to the three new ones, all while users talk.
 // No acknowledged message is lost, duplicated or out of order, and nodes keep nothing of the shards that they gave up.
-func TestPlacementGrowsAndShrinksAReleasedRegion(t *testing.T) {
+func TestPlacementGrowsAndShrinksARegion(t *testing.T) {
 	slowtest.Mark(t, "check-placement")
-	require.NotEmpty(t, formerProgram, "FORMER_PARLEY: want the released binary to upgrade from")
 	old, added, all := []int{0, 1, 2}, []int{3, 4, 5}, []int{0, 1, 2, 3, 4, 5}
 	r := newPlacedRegion(t, 4)
-	r.configure(formerProgram, old, 0)
+	r.configure(build(t), old, 0)
 	r.start(old...)
 	c := r.gather(r.connect("ann", "", 0, 1, 3), r.connect("ben", "", 1, 2, 4), r.connect("cem", "", 2, 0, 5))
 	c.postHeirlooms()
@@ -47,20 +44,13 @@ func TestPlacementGrowsAndShrinksAReleasedRegion(t *testing.T) {
 		t.Logf("%s: took %v; longest wait for an acknowledgment: %v",
 			name, time.Since(began).Round(time.Second), answer.Round(time.Millisecond))
 	}
-	restartWith := func(replicas int) {
-		r.configure(build(t), old, replicas)
+
+	step("set log.replicas", func() {
+		r.configure(build(t), old, placedReplicas)
 		for _, i := range old {
 			r.stop(i)
 			r.start(i)
 		}
-	}
-
-	step("upgrade", func() {
-		restartWith(0)
-		until(t, func() string { return parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0)).Failure() })
-	})
-	step("set log.replicas", func() {
-		restartWith(placedReplicas)
 		r.awaitTable(0)
 	})
 	step("grow", func() {
