@@ -29,9 +29,9 @@ type handoverWait struct {
 }
 
 // isFollowing reports whether a voter has caught up with the start of the wait. After an outage, Raft sends it no
-// entries for up to 10 seconds, and a transfer would block the shard in vain. An earlier version doesn't say.
+// entries for up to 10 seconds, and a transfer would block the shard in vain.
 func (w handoverWait) isFollowing(r *clusterpb.FoundReply) bool {
-	return r.Committed == nil || r.GetCommitted() >= w.committed
+	return r.GetCommitted() >= w.committed
 }
 
 // balanceLeaders hands a shard over if this node's disk is nearly full or slow, or if the shard's preferred leader is
@@ -71,8 +71,7 @@ func (m *voterManager) balanceLeaders(
 	to := ""
 	if isSlow {
 		to = c.findSuccessor(ctx, s, others, func(r *clusterpb.FoundReply) bool {
-			// An earlier version doesn't report its speed, and would hand the shard back.
-			return r.DiskWaitMs != nil && speed.ShouldYieldTo(diskWait(r)) && wait.isFollowing(r)
+			return speed.ShouldYieldTo(diskWait(r)) && wait.isFollowing(r)
 		})
 	}
 	if to == "" && hasPreferred {

@@ -9,9 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
@@ -193,8 +190,7 @@ func (c *clocks) updateWithoutMajority(now time.Time, others []clock.Offset) {
 	}
 }
 
-// askNodes returns the clocks of other nodes in the region. Nodes that do not answer are unavailable or run an older
-// version.
+// askNodes returns the clocks of other nodes in the region.
 func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 	compared := make(map[string]*slo.Clock)
 	for _, n := range c.cluster.cfg.Members.Nodes() {
@@ -209,7 +205,7 @@ func (c *clocks) askNodes(ctx context.Context) []clock.Offset {
 	var all []clock.Offset
 	answered := make(map[string]bool)
 	for _, a := range fanout.Stream(ctx, clockTimeout, slices.Collect(maps.Keys(compared)), ask) {
-		answered[a.From] = a.Err == nil || status.Code(a.Err) == codes.Unimplemented
+		answered[a.From] = a.Err == nil
 		if ahead, uncertainty, known := compared[a.From].Ahead(c.now()); known && a.Err == nil {
 			all = append(all, clock.Offset{Ahead: ahead, Uncertainty: uncertainty})
 		}

@@ -51,6 +51,8 @@ type Config struct {
 	// FinalizeAfter is how long all voters must support a newer version of the log's entries before the leader starts
 	// to write it. 0 means at once.
 	FinalizeAfter time.Duration
+	// CheckRegions returns an error if another region is too old for this one's log to be converted. It may be nil.
+	CheckRegions func(context.Context) error
 	// MaxEntryVersion limits the version of the entries that this node writes, as if a voter ran an older binary. It is
 	// for tests; 0 means no limit.
 	MaxEntryVersion uint32
@@ -136,7 +138,7 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		declinedUntil: make(map[int]time.Time),
 	}
 	c.lifetime, c.cancel = context.WithCancel(context.WithoutCancel(ctx))
-	c.sharedVersion.Store(1)
+	c.sharedVersion.Store(state.MinVersion)
 
 	if c.cfg.Log.Now == nil {
 		c.cfg.Log.Now = time.Now
@@ -146,6 +148,15 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	}
 	c.clocks = newClocks(c)
 	c.cfg.Log.CheckFitness = c.ClockError
+
+	ctx, refuse := context.WithCancelCause(ctx)
+	c.cfg.Log.CheckConversion = checkOnce(func() error {
+		err := c.checkConversion(c.lifetime)
+		if err != nil {
+			refuse(err)
+		}
+		return err
+	})
 
 	clusterpb.RegisterNodeServer(cfg.Server, &service{cluster: c})
 	c.serving.Go(c.port.run)
@@ -159,6 +170,9 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 		cfg.OnStarting(c)
 	}
 	if err := c.open(ctx); err != nil {
+		if cause := context.Cause(ctx); errors.Is(cause, ErrTooOld) {
+			err = cause
+		}
 		return nil, errors.Join(err, c.Close(), c.announceDamage(err))
 	}
 	return c, nil
@@ -170,6 +184,11 @@ func (c *Cluster) open(ctx context.Context) error {
 	if c.cfg.Members.IsFixed() {
 		c.sharedVersion.Store(state.Version)
 	} else {
+		c.cfg.Members.AwaitFirstJoin()
+		if err := c.checkMembers(state.MinVersion); err != nil {
+			return err
+		}
+
 		c.cfg.Log.Peers = raftPeers{c}
 		c.loadTable()
 		c.loadSide()
@@ -251,18 +270,18 @@ func (c *Cluster) awaitShards(ctx context.Context) error {
 
 // findLeaders appends the shards to c.shards in order, waiting for each to have a leader.
 func (c *Cluster) findLeaders(ctx context.Context) error {
-	first := newRoutedShard(c, 0)
-	bootstrap, err := first.readBootstrap(ctx)
-	if err != nil {
-		return fmt.Errorf("commit log shard 0: %w", err)
-	}
-
-	c.shards = []shard.Shard{{Client: first}}
-	for i := 1; i < int(bootstrap.GetShards()); i++ {
+	c.shards = nil
+	for i, count := 0, 1; i < count; i++ {
 		s := newRoutedShard(c, i)
-		if _, err := s.find(ctx); err != nil {
+		bootstrap, err := s.readBootstrap(ctx)
+		if err == nil {
+			err = checkLeader(bootstrap.GetInUse())
+		}
+		if err != nil {
 			return fmt.Errorf("commit log shard %d: %w", i, err)
 		}
+
+		count = int(bootstrap.GetShards())
 		c.shards = append(c.shards, shard.Shard{Client: s})
 	}
 	return nil

@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // The controller's durations are in units of Config.ManageInterval, which defaults to a second.
@@ -110,11 +109,10 @@ func (p *controller) check(ctx context.Context) (wait time.Duration, err error) 
 	return c.cfg.ManageInterval, err
 }
 
-// createTable creates the table from Raft's configurations, if log.replicas is set and no voter can be rolled back to a
-// binary without placement.
+// createTable creates the table from Raft's configurations, if log.replicas is set.
 func (p *controller) createTable(ctx context.Context) error {
 	c := p.cluster
-	if c.cfg.Replicas == 0 || !feature.Placement.IsIn(p.local.Format().InUse) {
+	if c.cfg.Replicas == 0 {
 		return nil
 	}
 
@@ -123,8 +121,8 @@ func (p *controller) createTable(ctx context.Context) error {
 		addToPool(table, name)
 	}
 	for number, r := range p.survey(ctx) {
-		if !feature.Placement.IsIn(r.GetInUse()) {
-			return fmt.Errorf("shard %d has no leader, or its upgrade is not finalized", number)
+		if r == nil {
+			return fmt.Errorf("shard %d has no leader", number)
 		}
 		table.Shards = append(table.Shards, &logpb.PlacedShard{})
 		adoptVoters(table, number, namesOf(r))

@@ -1,15 +1,12 @@
 package cluster
 
 import (
-	"fmt"
-
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 func fromResult(r state.Result) *clusterpb.Result {
@@ -47,10 +44,6 @@ func toResult(x *clusterpb.Result) (state.Result, error) {
 	}
 
 	if f := x.GetRefusal(); f != nil {
-		if state.Code(f.GetCode()) == codeUnavailable {
-			return r, fmt.Errorf("%w: %s", shard.ErrUnavailable, f.GetMessage())
-		}
-
 		conv, err := event.ConvFromBytes(f.GetConv())
 		if err != nil {
 			return r, err
@@ -67,17 +60,6 @@ func toResult(x *clusterpb.Result) (state.Result, error) {
 func fromBatch(b commitlog.Batch) *clusterpb.Batch {
 	x := &clusterpb.Batch{Upto: b.Upto, Tenure: b.Tenure, Rows: make([]*clusterpb.Row, 0, len(b.Rows))}
 	for _, r := range b.Rows {
-		if c, ok := r.Change.(*state.ReadMarksRaised); ok && len(c.Marks) > 1 {
-			// Older nodes can read only rows with a single mark.
-			for _, m := range c.Marks {
-				x.Rows = append(x.Rows, &clusterpb.Row{
-					N:   r.N,
-					Row: &logpb.Row{Destinations: r.Destinations, ReadMark: m},
-				})
-			}
-			continue
-		}
-
 		row := &clusterpb.Row{N: r.N, Row: r.Encode()}
 		if e := r.Event(); e != nil {
 			row.Event = logpb.FromEvent(e)

@@ -27,8 +27,7 @@ type diskSample struct {
 	at       time.Time
 }
 
-// LeastDiskSpace implements history.DiskSpace. It leaves out the voters that don't respond, or that run an earlier
-// version.
+// LeastDiskSpace implements history.DiskSpace. It leaves out the voters that don't respond.
 func (c *Cluster) LeastDiskSpace(ctx context.Context, number int) (voter string, reserves float64) {
 	cached, _ := c.diskSamples.Load(number)
 	if least, ok := cached.(diskSample); ok && time.Since(least.at) < diskSampleAge {

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"sync"
@@ -17,16 +16,13 @@ import (
 
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
-	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -243,66 +239,25 @@ func TestRequestsFollowALeaderToAnotherAddress(t *testing.T) {
 	require.NoError(t, err)
 }
 
-// An error for measurements does not concern the leader: messages continue on their stream. This also holds if the
-// leader is an older node, which returns UNAVAILABLE.
+// An error for measurements does not concern the leader: messages continue on their stream.
 func TestRefusedRequestKeepsAppendStream(t *testing.T) {
-	for name, refused := range map[string]error{
-		"older":  status.Error(codes.Unavailable, "log unavailable: some voters run an older version that cannot store measurements"),
-		"newest": toStatus(shard.ErrUnavailable),
-	} {
-		t.Run(name, func(t *testing.T) {
-			v := &voter{answer: make(chan struct{}), measured: func() error { return refused }}
-			v.leads.Store(true)
-			s := shardBesideVoter(t, v)
-			const messages = 100
-			answers := make(chan error, messages)
-			for i := range messages {
-				command := &logpb.Command{PostEvent: &logpb.Event{Key: fmt.Sprint(i)}}
-				require.NoError(t, s.Append(t.Context(), command, func(_ state.Result, err error) { answers <- err }))
-			}
-			for range 10 {
-				_, err := s.AppendSync(t.Context(), &logpb.Command{Measurements: &logpb.Measurements{}})
-				require.ErrorIs(t, err, shard.ErrUnavailable)
-			}
-			close(v.answer)
-			for range messages {
-				require.NoError(t, <-answers)
-			}
-			require.Equal(t, int64(1), v.streams.Load())
-			if name == "newest" {
-				require.Equal(t, int64(1), v.asked.Load(), "one search, for the first request")
-			}
-		})
+	v := &voter{answer: make(chan struct{}), measured: func() error { return toStatus(shard.ErrUnavailable) }}
+	v.leads.Store(true)
+	s := shardBesideVoter(t, v)
+	const messages = 100
+	answers := make(chan error, messages)
+	for i := range messages {
+		command := &logpb.Command{PostEvent: &logpb.Event{Key: fmt.Sprint(i)}}
+		require.NoError(t, s.Append(t.Context(), command, func(_ state.Result, err error) { answers <- err }))
 	}
-}
-
-// A leader that cannot write one of several commands refuses it in order, and writes the others.
-func TestLeaderRefusesOneCommandOfMany(t *testing.T) {
-	log := regiontest.OpenLog(t, commitlog.Config{
-		Region:        "us-east",
-		SharedVersion: func() uint32 { return 1 }, // another voter does not support measurements
-	})
-	s := shardBesideVoter(t, &service{cluster: &Cluster{log: log.Log}})
-	room := event.NewRoom()
-	members := logpb.FromMembers([]event.Member{{User: "ann", Home: "us-east", Role: event.RoleOwner}})
-	say := func(key string) *logpb.Command {
-		return &logpb.Command{PostEvent: &logpb.Event{Conv: room[:], From: "ann", Key: key, Kind: event.KindMessage, Text: key}}
+	for range 10 {
+		_, err := s.AppendSync(t.Context(), &logpb.Command{Measurements: &logpb.Measurements{}})
+		require.ErrorIs(t, err, shard.ErrUnavailable)
 	}
-	commands := []*logpb.Command{
-		{CreateConversation: &logpb.ConversationChange{Conv: room[:], By: "ann", Kind: event.ConvRoom, Members: members}},
-		say("a"), {Measurements: &logpb.Measurements{}}, say("b"),
+	close(v.answer)
+	for range messages {
+		require.NoError(t, <-answers)
 	}
-	type answer struct {
-		seq uint64
-		err error
-	}
-	answers := make(chan answer, len(commands))
-	for _, cmd := range commands {
-		require.NoError(t, s.Append(t.Context(), cmd, func(r state.Result, err error) { answers <- answer{r.ID.Seq, err} }))
-	}
-	for i, want := range []uint64{1, 2, 0, 3} {
-		got := <-answers
-		require.Equal(t, want, got.seq, i)
-		require.Equal(t, want == 0, errors.Is(got.err, shard.ErrUnavailable), got.err)
-	}
+	require.Equal(t, int64(1), v.streams.Load())
+	require.Equal(t, int64(1), v.asked.Load(), "one search, for the first request")
 }

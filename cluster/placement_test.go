@@ -477,11 +477,11 @@ func TestFoundersWaitForVotersThatMayHaveTheShards(t *testing.T) {
 
 func TestOlderBinaryGetsNoShard(t *testing.T) {
 	c := &Cluster{cfg: Config{Members: gossip.NewFixed(
-		gossip.Node{Name: "new", MaxEntryVersion: state.VersionPlacement},
-		gossip.Node{Name: "old", MaxEntryVersion: 3, Version: "v1"},
+		gossip.Node{Name: "new", MaxEntryVersion: state.Version},
+		gossip.Node{Name: "old", MaxEntryVersion: state.MinVersion, Version: "v1"},
 	)}}
-	require.NoError(t, c.checkVersion("new", state.VersionPlacement))
-	require.ErrorContains(t, c.checkVersion("old", state.VersionPlacement), "node old runs an older version (v1)")
+	require.NoError(t, c.checkVersion("new", state.Version))
+	require.ErrorContains(t, c.checkVersion("old", state.Version), "node old runs an older version (v1)")
 }
 
 func TestLeaderIsFoundWithAnOutdatedTable(t *testing.T) {

@@ -34,7 +34,7 @@ func (r *remoteShard) Feed(ctx context.Context, after uint64, to string) (shard.
 	return r.requestFeed(ctx, &clusterpb.FeedRequest{Shard: r.shard, After: after, Region: to})
 }
 
-// ClientFeed implements shard.Client. A leader that runs an older version ignores subscriptions, and returns all rows.
+// ClientFeed implements shard.Client.
 func (r *remoteShard) ClientFeed(
 	ctx context.Context, after uint64, subscribed func() commitlog.Subscription,
 ) (shard.ClientFeed, error) {

@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
@@ -57,9 +56,8 @@ type appendResult struct {
 // appendStream is a stream of commands. Answers are sent in the order of the commands. A slot is reserved for each
 // answer before its command goes to the log, so the log never blocks on a stream.
 type appendStream struct {
-	slots   chan struct{}
-	pending sync.WaitGroup // answers that the log has yet to return
-	ready   chan struct{}  // signaled after answers has grown
+	slots chan struct{}
+	ready chan struct{} // signaled after answers has grown
 
 	mu      sync.Mutex
 	answers []appendResult // grows on demand, because most streams carry a single command
@@ -108,10 +106,7 @@ func (s *service) Append(stream grpc.BidiStreamingServer[clusterpb.AppendRequest
 			out := &clusterpb.AppendReply{}
 			for _, o := range answers {
 				<-a.slots
-				switch {
-				case isRefusedForNow(o.err):
-					o.r.Refusal = &state.Refusal{Code: codeUnavailable, Message: o.err.Error()}
-				case o.err != nil:
+				if o.err != nil {
 					return toStatus(o.err) // no later command may be answered
 				}
 				out.Results = append(out.Results, fromResult(o.r))
@@ -161,31 +156,11 @@ func (s *service) read(
 			if !acquire(ctx, a.slots) {
 				return ctx.Err()
 			}
-			if err := a.append(ctx, leader, cmd); err != nil {
+			if err := leader.Append(ctx, cmd, a.put); err != nil {
 				return toStatus(err)
 			}
 		}
 	}
-}
-
-// append passes a command to the log. It returns an error if no further command may follow.
-func (a *appendStream) append(ctx context.Context, leader *commitlog.Leader, cmd *logpb.Command) error {
-	a.pending.Add(1)
-	err := leader.Append(ctx, cmd, func(r state.Result, err error) {
-		a.put(r, err)
-		a.pending.Done()
-	})
-	if err == nil {
-		return nil
-	}
-
-	a.pending.Done()
-	if !isRefusedForNow(err) {
-		return err
-	}
-	a.pending.Wait() // wait for the answers to earlier commands
-	a.put(state.Result{}, err)
-	return nil
 }
 
 // Ask implements the gRPC service.

@@ -70,7 +70,7 @@ func askLeader[T any](ctx context.Context, s *routedShard, request func(shard.Cl
 			return answer, err
 		case !errors.Is(err, errUnreachable):
 			s.forgetLeader(leader)
-		case leader == unanswered: // an older node returns this error if it leads but cannot process the request now
+		case leader == unanswered: // it has confirmed that it leads, so another search wouldn't help
 			return answer, err
 		default:
 			unanswered = leader

@@ -31,8 +31,7 @@ func (m *voterManager) updateSharedVersion(log *commitlog.Log) error {
 	}
 
 	if table := m.cluster.Placement(); table != nil {
-		// Any voter of the pool may receive a shard, unless its binary predates placement.
-		lowest = max(min(lowest, m.sharedVersionOf(poolOf(table))), state.VersionPlacement)
+		lowest = min(lowest, m.sharedVersionOf(poolOf(table))) // any voter of the pool may receive a shard
 	}
 
 	m.cluster.sharedVersion.Store(lowest)
@@ -48,19 +47,19 @@ func poolOf(table *logpb.Placement) (voters []commitlog.Voter) {
 }
 
 // sharedVersionOf returns the highest version of entries that all voters of a shard can read. For an absent voter it
-// uses the last known version. It returns 1 if the version of a voter is unknown, or if this node does not know the
-// voters yet.
+// uses the last known version. It returns state.MinVersion if the version of a voter is unknown, or if this node does
+// not know the voters yet.
 func (m *voterManager) sharedVersionOf(voters []commitlog.Voter) uint32 {
 	if len(voters) == 0 {
-		return 1
+		return state.MinVersion
 	}
 
 	lowest := uint32(state.Version)
 	for _, v := range voters {
 		if n, found := m.cluster.cfg.Members.Find(v.Name); found {
-			m.maxEntryVersions[v.Name] = max(n.MaxEntryVersion, 1)
+			m.maxEntryVersions[v.Name] = n.MaxEntryVersion
 		}
-		lowest = min(lowest, max(m.maxEntryVersions[v.Name], 1))
+		lowest = min(lowest, max(m.maxEntryVersions[v.Name], state.MinVersion))
 	}
 	return lowest
 }

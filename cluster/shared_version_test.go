@@ -16,16 +16,16 @@ func TestSharedVersionIsWhatAllVotersRead(t *testing.T) {
 	there := func(n gossip.Node) *Cluster { return &Cluster{cfg: Config{Members: gossip.NewSolo(n)}} }
 	a, b := commitlog.Voter{Name: "a", Votes: true}, commitlog.Voter{Name: "b", Votes: true}
 	m := &voterManager{cluster: there(gossip.Node{Name: "a", MaxEntryVersion: state.Version}), maxEntryVersions: make(map[string]uint32)}
-	require.Equal(t, uint32(1), m.sharedVersionOf(nil), "it was not told yet who votes")
+	require.Equal(t, uint32(state.MinVersion), m.sharedVersionOf(nil), "it was not told yet who votes")
 	require.Equal(t, uint32(state.Version), m.sharedVersionOf([]commitlog.Voter{a}))
-	require.Equal(t, uint32(1), m.sharedVersionOf([]commitlog.Voter{a, b}), "b was not heard of yet")
+	require.Equal(t, uint32(state.MinVersion), m.sharedVersionOf([]commitlog.Voter{a, b}), "b was not heard of yet")
 	m.cluster = there(gossip.Node{Name: "b", MaxEntryVersion: state.Version})
 	require.Equal(t, uint32(state.Version), m.sharedVersionOf([]commitlog.Voter{a, b}), "a is away, and reads what it read")
-	m.cluster = there(gossip.Node{Name: "a"})
-	require.Equal(t, uint32(1), m.sharedVersionOf([]commitlog.Voter{a, b}), "a is back with an older program")
+	m.cluster = there(gossip.Node{Name: "a", MaxEntryVersion: state.MinVersion})
+	require.Equal(t, uint32(state.MinVersion), m.sharedVersionOf([]commitlog.Voter{a, b}), "a is back with an older program")
 }
 
-// A new region would otherwise refuse most features to its first clients, and judge their commands by old rules.
+// A new region would otherwise refuse the newest features to its first clients.
 func TestNewRegionUsesTheNewestVersionBeforeItsFirstCheck(t *testing.T) {
 	t.Parallel()
 	r := newNodes(t, "a", "b", "c")

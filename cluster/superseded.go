@@ -3,7 +3,6 @@ package cluster
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"sync"
 
@@ -12,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // After a region was recovered without some of its voters, the logs of these voters are superseded, and give way to the
@@ -27,9 +25,6 @@ import (
 func (p raftPeers) CheckCurrent(id commitlog.LogID) error {
 	c := p.cluster
 	c.cfg.Members.AwaitFirstJoin()
-	if err := c.checkOlderBinaries(id); err != nil {
-		return err
-	}
 
 	c.side.choose(id.BootstrappedAt)
 	announce := func(n *gossip.Node) {
@@ -141,26 +136,6 @@ func latestRecovery(bootstrappedAt int64, nodes []gossip.Node) (latest int64) {
 		}
 	}
 	return latest
-}
-
-// checkOlderBinaries returns an error if a recovered log must not be announced, because it would supersede a log that
-// is serving, and an older binary would follow the recovered log regardless. The function must be called before this
-// node has a side.
-func (c *Cluster) checkOlderBinaries(id commitlog.LogID) error {
-	nodes := c.cfg.Members.Nodes()
-	older := slices.IndexFunc(nodes, func(n gossip.Node) bool { return !feature.Sides.IsIn(n.MaxEntryVersion) })
-	if !id.IsRecovered() || older < 0 || slices.ContainsFunc(nodes, storesLog(id.BootstrappedAt)) {
-		return nil
-	}
-
-	name, _ := c.findLeader(context.Background(), 0) // has its own timeout; without a leader, no log is serving
-	if leader, _ := c.cfg.Members.Find(name); leader.BootstrappedAt == 0 || leader.BootstrappedAt > id.BootstrappedAt {
-		return nil
-	}
-	return fmt.Errorf("this node has a recovered commit log, but %s is serving an earlier one, which %s would abandon "+
-		"because it runs an older version. To keep the earlier commit log, empty %s. "+
-		"To keep the recovered one, stop the other nodes, and start this one first",
-		name, nodes[older].Name, c.cfg.Log.Dir)
 }
 
 func logIDOf(n gossip.Node) commitlog.LogID {

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -139,17 +138,4 @@ func TestVoterThatWasDownSinceTheRecoveryStaysWithItsLog(t *testing.T) {
 	r.start("d")
 	require.Equal(t, r.all["a"].logID(), r.all["d"].logID())
 	require.Empty(t, commitlog.MovedAside(r.data("d")))
-}
-
-func TestRecoveredLogIsNotAnnouncedToOlderBinariesThatServe(t *testing.T) {
-	t.Parallel()
-	r := startNodes(t, "a")
-	r.start("spare")
-	recovered := r.all["a"].logID()
-	recovered.BootstrappedAt++
-	require.NoError(t, r.all["spare"].checkOlderBinaries(recovered))
-	require.NoError(t, r.found["spare"].UpdateSelf(func(n *gossip.Node) { n.MaxEntryVersion = state.VersionSides - 1 }))
-	require.ErrorContains(t, r.all["spare"].checkOlderBinaries(recovered), "a is serving an earlier one")
-	r.stop("a")
-	require.NoError(t, r.all["spare"].checkOlderBinaries(recovered))
 }

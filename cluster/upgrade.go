@@ -29,7 +29,7 @@ func (c *Cluster) FinalizeUpgrade(ctx context.Context) ([]Voters, error) {
 
 	for i, v := range all {
 		if v.Format.InUse < state.Version {
-			// An older binary ignores the Upgrade field, and treats the call as a plain request for the voters.
+			// A leader with the previous binary has upgraded the shard to its own version.
 			return nil, fmt.Errorf("shard %d: its leader, node %s, runs an older version: upgrade it first",
 				i, v.Leader)
 		}
@@ -108,8 +108,7 @@ type finalizer struct {
 }
 
 // check upgrades the shards that this node leads, once all voters have supported the new version for long enough. It
-// does not wait if another shard is upgraded, because no voter can be rolled back then anyway. Only this binary's
-// version counts: while some voters support only an intermediate version, the rollback window has not started.
+// does not wait if another shard is upgraded, because no voter can be rolled back then anyway.
 func (f *finalizer) check(ctx context.Context, shards []shardVersion) error {
 	if !slices.ContainsFunc(shards, shardVersion.canUpgrade) {
 		f.possibleSince = time.Time{}

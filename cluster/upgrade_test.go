@@ -34,24 +34,16 @@ func TestShardsAreFinalizedTogether(t *testing.T) {
 		}, 3 * time.Hour},
 		"later if a voter has gone back": {func(hour int, shards []shardVersion) {
 			if hour == 9 {
-				shards[0].Possible, shards[1].Possible = 2, 2
+				shards[0].Possible, shards[1].Possible = state.MinVersion, state.MinVersion
 			}
 		}, day + 10*time.Hour},
-		"not while a voter runs a version in between": {func(hour int, shards []shardVersion) {
-			if hour < 30 {
-				shards[0].Possible, shards[1].Possible = 3, 3
-			}
-		}, day + 30*time.Hour},
-		"not at once when a shard is finalized for a version in between": {func(_ int, shards []shardVersion) {
-			shards[1].InUse = 3
-		}, day},
 	} {
 		clocktest.Bubble(t, func(t *testing.T) {
 			f, start := &finalizer{after: day, log: slog.New(slog.DiscardHandler)}, time.Now()
 			var after time.Duration
 			upgrade := func(context.Context) error { after = time.Since(start); return nil }
 			for hour := 0; after == 0 && hour < 100; hour++ {
-				pending := commitlog.Format{InUse: 2, Possible: state.Version}
+				pending := commitlog.Format{InUse: state.MinVersion, Possible: state.Version}
 				shards := []shardVersion{{pending, upgrade, 0}, {pending, nil, 1}}
 				c.change(hour, shards)
 				require.NoError(t, f.check(t.Context(), shards))

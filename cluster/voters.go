@@ -200,7 +200,7 @@ func (s *service) Admit(_ context.Context, q *clusterpb.AdmitRequest) (*clusterp
 		return nil, status.Error(codes.NotFound, err.Error())
 	}
 	return &clusterpb.AdmitReply{Votes: a.Votes, Term: a.Term, Leader: s.cluster.cfg.Node, Committed: a.Committed},
-		toVoterCallStatus(err)
+		toStatus(err)
 }
 
 // Voters implements the gRPC service.
@@ -221,7 +221,7 @@ func (s *service) Voters(ctx context.Context, q *clusterpb.VotersRequest) (*clus
 		err = s.upgrade(ctx, local, l)
 	}
 	if err != nil {
-		return nil, toVoterCallStatus(err)
+		return nil, toStatus(err)
 	}
 
 	r, err := s.describe(local, l, q.GetCommitted())

@@ -3,10 +3,6 @@ package docs
 import (
 	"bytes"
 	"encoding/json"
-	"go/ast"
-	"go/parser"
-	"go/token"
-	"go/types"
 	"os"
 	"os/exec"
 	"path"
@@ -145,52 +141,6 @@ func TestTestsGetCommitLogsFromTheSharedFixtures(t *testing.T) {
 			}
 		}
 	}
-}
-
-// versionHandlers are the files that compare entry versions to report, raise or copy them, and not to use a feature.
-var versionHandlers = []string{
-	"cluster/report/report.go", "cluster/shared_version.go", "cluster/upgrade.go", "internal/server/status/table.go",
-	"region/compact.go", "region/link/service.go", "region/link/status.go",
-}
-
-// A feature's version is named only in region/feature, so that all of its checks agree on the version and the scope.
-func TestOnlyTheFeatureTableSaysWhatNeedsAnEntryVersion(t *testing.T) {
-	namesVersion := regexp.MustCompile(`^state\.(Version\w+|SettingsVersion|Supports)$`)
-	isInUse := regexp.MustCompile(`\.(GetInUse\(\)|InUse|Version\(\))$|[iI]nfo(\(.*\))?\.Version$`)
-	orders := []token.Token{token.LSS, token.LEQ, token.GTR, token.GEQ}
-	isAdHoc := func(n ast.Node) bool {
-		switch x := n.(type) {
-		case *ast.SelectorExpr:
-			return namesVersion.MatchString(types.ExprString(x))
-		case *ast.BinaryExpr:
-			return slices.Contains(orders, x.Op) &&
-				(isInUse.MatchString(types.ExprString(x.X)) || isInUse.MatchString(types.ExprString(x.Y)))
-		}
-		return false
-	}
-
-	var exempted []string
-	for _, p := range packages(t) {
-		if isWithin(p.ImportPath, "region/commitlog") || p.ImportPath == "region/feature" {
-			continue
-		}
-		for _, name := range p.GoFiles {
-			file, positions := path.Join(p.ImportPath, name), token.NewFileSet()
-			parsed, err := parser.ParseFile(positions, "../"+file, nil, parser.SkipObjectResolution)
-			require.NoError(t, err)
-			for n := range ast.Preorder(parsed) {
-				switch {
-				case !isAdHoc(n):
-				case slices.Contains(versionHandlers, file):
-					exempted = append(exempted, file)
-				default:
-					t.Errorf("%s:%d checks an entry version: declare a feature in region/feature, and use Peers.Check",
-						file, positions.Position(n.Pos()).Line)
-				}
-			}
-		}
-	}
-	assert.ElementsMatch(t, versionHandlers, slices.Compact(exempted), "versionHandlers has a file that needs no exemption")
 }
 
 func TestCmdHoldsOnlyCommands(t *testing.T) {

@@ -8,10 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/peers"
 )
 
 // connectForCalls signs in a client that asks for signals, and returns its session too.
@@ -199,30 +196,5 @@ func TestICEHasTheRelayIfThereIsOne(t *testing.T) {
 		ann, _ := start(t, func(c *Config) { c.CallRelay = relay }).connect("ann")
 		ann.send(&wire.GetICE{ID: 2})
 		require.Equal(t, want, answer[*wire.ICE](ann, 2))
-	}
-}
-
-// regionBeforeCalls is another region, which hasn't finalized the version with calls.
-type regionBeforeCalls struct{ silentRegion }
-
-func (regionBeforeCalls) Info(string) peers.Info {
-	return peers.Info{IsKnown: true, Version: state.VersionCalls - 1}
-}
-
-func TestCallsWaitForTheUpgradeOfAllRegions(t *testing.T) {
-	t.Parallel()
-	behind := start(t, func(c *Config) {
-		for _, user := range []string{"ann", "bob"} {
-			require.NoError(t, c.Region.Homes.RegisterLocally(t.Context(), user))
-		}
-		c.Region = region.New(c.Region.Name(), c.Region.Shards(), regionBeforeCalls{})
-	})
-	for _, n := range []*node{startAtVersion(t, state.VersionCalls-1), behind} {
-		ann, welcome := n.connect("ann")
-		require.False(t, welcome.Calls)
-		bob, _ := n.connect("bob")
-		ann.refusesCalls(ann.direct(bob), wire.CodeUnsupported, "You can't use calls until the server's upgrade")
-		ann.send(&wire.GetICE{ID: 80})
-		require.Equal(t, wire.CodeUnsupported, answer[*wire.Error](ann, 80).Code)
 	}
 }

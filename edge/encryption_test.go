@@ -233,40 +233,6 @@ func TestSearchSkipsEncryptedMessages(t *testing.T) {
 	require.Len(t, results, 1)
 }
 
-func TestEncryptionWaitsForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	ann, welcome := startAtVersion(t, 3).connect("ann")
-	require.False(t, welcome.Encryption)
-	for _, f := range []wire.ClientFrame{
-		&wire.Create{ID: 50, Kind: event.ConvRoom, Key: "k", Encrypted: true},
-		&wire.AddRecords{ID: 50, Records: []string{"a"}},
-		&wire.GetRecords{ID: 50, Sets: []wire.RecordQuery{{User: "ann"}}},
-	} {
-		require.Contains(t, ann.refusalOf(f), "unsupported: You can't use end-to-end encryption")
-	}
-}
-
-// fillRecords uploads large records to the user's set until one is refused, and returns how many were not.
-func (p *peer) fillRecords(prefix string, replace bool) int {
-	p.t.Helper()
-	for n := 0; ; n++ {
-		p.id++
-		text := fmt.Sprintf("%s%0*d", prefix, event.MaxRecord-len(prefix), n)
-		p.send(&wire.AddRecords{ID: p.id, Records: []string{text}, Replace: replace})
-		if refusal, ok := answer[wire.ServerFrame](p, p.id).(*wire.Error); ok {
-			require.Equal(p.t, wire.CodeTooLarge, refusal.Code)
-			return n
-		}
-		require.Less(p.t, n, 32, "the set has no limit")
-	}
-}
-
-func TestFullSetIsNotReplacedBeforeTheUpgrade(t *testing.T) {
-	t.Parallel()
-	ann, _ := startAtVersion(t, 4).connect("ann")
-	require.Equal(t, 32, ann.fillRecords("junk", true))
-}
-
 func TestOnlyTheirUserGetsTheNamesOfDevices(t *testing.T) {
 	t.Parallel()
 	n := start(t, nil)

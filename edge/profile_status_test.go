@@ -65,16 +65,3 @@ func TestInvalidStatusOrTimeZoneIsRefused(t *testing.T) {
 		require.Contains(t, answer[*wire.Error](ann, 50).Message, want)
 	}
 }
-
-func TestOnlyTheNameCanBeSetBeforeTheUpgrade(t *testing.T) {
-	t.Parallel()
-	n := startAtVersion(t, 3)
-	ann, _ := n.connect("ann")
-	ann.send(&wire.SetProfile{ID: 50, Name: new("Ann")})
-	answer[*wire.OK](ann, 50)
-	ann.send(&wire.SetProfile{ID: 51, Name: new("Anna"), Status: new("Lunch")})
-	require.Equal(t, wire.CodeUnsupported, answer[*wire.Error](ann, 51).Code)
-	ann.send(&wire.GetProfiles{ID: 52, Users: []string{"ann"}})
-	require.Equal(t, &wire.Profiles{Re: 52, Users: []wire.Profile{{User: "ann", Name: "Ann"}}},
-		answer[*wire.Profiles](ann, 52))
-}

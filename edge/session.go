@@ -202,7 +202,8 @@ func (s *Server) welcomeFrame(entry entryPoint, h clientHello) *wire.Welcome {
 	}
 
 	if h.identity.Role != auth.RoleParticipant {
-		s.requests.OfferFeatures(s.ctx, welcome, h.scope != nil)
+		welcome.Calls = h.scope == nil // bots can't call
+		welcome.Encryption = true
 	}
 	return welcome
 }

@@ -42,6 +42,5 @@ func TestSeveralTabsSignInAtOnce(t *testing.T) {
 	for range 20 {
 		b.openForm()
 	}
-	require.Len(t, b.flowCookies(), 9, "abandoned sign-ins do not pile up")
-	require.Contains(t, b.flowCookies(), "__Host-parley-signin", "nodes of the previous release read this one")
+	require.Len(t, b.flowCookies(), 8, "abandoned sign-ins do not pile up")
 }

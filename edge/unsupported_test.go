@@ -9,17 +9,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// requestsOfVersion3 returns requests whose commands a log of version 2 does not know. Their IDs are 100 and up.
-func requestsOfVersion3(room event.Conv) []wire.ClientFrame {
+// changeRequests returns requests that each send a command. Their IDs are 100 and up.
+func changeRequests(room event.Conv) []wire.ClientFrame {
 	return []wire.ClientFrame{
 		&wire.Rename{ID: 100, Conv: room, Name: "tea"},
 		&wire.Topic{ID: 101, Conv: room, Topic: "scones"},
@@ -38,36 +36,14 @@ func invitationTo(room event.Conv) string {
 	return "us-east~" + base64.RawURLEncoding.EncodeToString(room[:]) + "~ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 }
 
-// startAtVersion starts a node whose region hasn't finalized an entry version above the given one.
-func startAtVersion(t *testing.T, version uint32) *node {
-	t.Helper()
-	return start(t, func(cfg *Config) {
-		shared := func() uint32 { return version }
-		log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: shared})
-		cfg.Region = region.New("us-east", log.Set, nil)
-	})
-}
-
-func TestRequestsBeforeTheUpgradeAreUnsupported(t *testing.T) {
-	t.Parallel()
-	n := startAtVersion(t, 2)
-	ann, _ := n.connect("ann")
-	room := ann.room()
-	follow := &wire.UpdateThread{ID: 200, Conv: room, Root: ann.post(room, "hello", event.ID{}), Follow: new(true)}
-	for _, f := range append(requestsOfVersion3(room), follow, &wire.ListThreads{ID: 201}) {
-		ann.send(f)
-		require.Equal(t, wire.CodeUnsupported, answer[*wire.Error](ann, f.RequestID()).Code, f.Type())
-	}
-}
-
-// failingShard fails the commands that version 2 does not know, once it has an error.
+// failingShard fails the commands that don't register a user or create a room, once it has an error.
 type failingShard struct {
 	shard.Shard
 	err *atomic.Pointer[error]
 }
 
 func (s failingShard) AppendSync(ctx context.Context, cmd *logpb.Command) (state.Result, error) {
-	if err := s.err.Load(); err != nil && !state.Supports(2, cmd) {
+	if err := s.err.Load(); err != nil && cmd.GetRegisterUser() == nil && cmd.GetCreateConversation() == nil {
 		return state.Result{}, *err
 	}
 	return s.Shard.AppendSync(ctx, cmd)
@@ -92,7 +68,7 @@ func TestOnlyUnknownRequestsAreUnsupported(t *testing.T) {
 		p, _ := n.connect("user-" + code)
 		room := p.room()
 		failure.Store(&err)
-		for _, f := range requestsOfVersion3(room) {
+		for _, f := range changeRequests(room) {
 			p.send(f)
 			require.Equal(t, code, answer[*wire.Error](p, f.RequestID()).Code, f.Type())
 		}

@@ -41,29 +41,7 @@ func answerOf[F wire.ServerFrame](p *peer) F {
 // the stranger has written. The stranger sees the user's status at once.
 func TestPresenceIsHiddenUntilAUserWrites(t *testing.T) {
 	t.Parallel()
-	t.Run("", func(t *testing.T) { hidePresenceUntilAUserWrites(t, start(t, nil)) })
-	t.Run("leader of an earlier version", func(t *testing.T) {
-		hidePresenceUntilAUserWrites(t, start(t, func(cfg *Config) {
-			var shards []shard.Shard
-			for _, s := range cfg.Region.Shards() {
-				shards = append(shards, shard.Shard{Client: earlierShard{s}})
-			}
-			cfg.Region = region.New("us-east", shards, nil)
-		}))
-	})
-}
-
-// earlierShard does not know queries for contacts.
-type earlierShard struct{ shard.Shard }
-
-func (s earlierShard) Query(ctx context.Context, q shard.Query) error {
-	if q.Request().GetContacts() != nil {
-		return shard.ErrUnsupported
-	}
-	return s.Shard.Query(ctx, q)
-}
-
-func hidePresenceUntilAUserWrites(t *testing.T, n *node) {
+	n := start(t, nil)
 	t.Helper()
 	ann, _ := n.connect("ann")
 	ben, _ := n.connect("ben")

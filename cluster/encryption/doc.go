@@ -6,7 +6,7 @@
 //
 // # Guarantees
 //
-//   - Nothing is encrypted until every linked region has confirmed that its upgrade is finalized.
+//   - Nothing is encrypted until every linked region has answered.
 //   - A key becomes primary only while all running nodes list it first, so nodes can get a new file in any order.
 //   - A node that may have missed a change of the primary key stops writing before any count is settled. The loss of
 //     shard 0 alone stops no writes.

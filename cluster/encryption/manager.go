@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/peers"
@@ -300,7 +299,7 @@ func (m *Manager) findObstacle(ctx context.Context, isFirstKey bool) string {
 
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	if err := m.cfg.Peers.Check(ctx, m.cfg.Shards[0], feature.EncryptionAtRest); err != nil {
+	if err := m.cfg.Peers.CheckReachable(ctx); err != nil {
 		return err.Error()
 	}
 	return ""

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"log/slog"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -18,8 +17,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -27,21 +24,19 @@ import (
 
 // testRegion has a real commit log, and nodes whose gossip is immediate.
 type testRegion struct {
-	t       *testing.T
-	shards  shard.Set
-	version atomic.Uint32 // of its entries
-	nodes   map[string]*gossip.Node
-	others  map[string]error // the regions that haven't finalized
-	status  *report.Encryption
-	pool    *logpb.Placement
+	t      *testing.T
+	shards shard.Set
+	nodes  map[string]*gossip.Node
+	others map[string]error // the regions that don't answer
+	status *report.Encryption
+	pool   *logpb.Placement
 
 	isRestored bool // from a backup, by the next node that starts
 }
 
-func newTestRegion(t *testing.T, version uint32) *testRegion {
+func newTestRegion(t *testing.T) *testRegion {
 	r := &testRegion{t: t, nodes: make(map[string]*gossip.Node)}
-	r.version.Store(version)
-	r.shards = regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: r.version.Load}).Set
+	r.shards = regiontest.OpenLog(t, commitlog.Config{Region: "us-east"}).Set
 	return r
 }
 
@@ -51,7 +46,7 @@ type testLinks struct {
 	r *testRegion
 }
 
-func (l testLinks) FeatureErrors(context.Context, feature.Feature) map[string]error {
+func (l testLinks) Unreachable(context.Context) map[string]error {
 	return l.r.others
 }
 
@@ -105,17 +100,12 @@ func (r *testRegion) requirePrimary(key byte, nodes ...*Manager) {
 	}
 }
 
-func TestNothingIsEncryptedUntilAllRegionsHaveFinalized(t *testing.T) {
-	old := newTestRegion(t, state.VersionEncryption-1)
-	a := old.mustStart("a", 1)
-	old.requirePrimary(0, a)
-	assert.Contains(t, a.Status().Waiting, "until the upgrade of us-east is finalized")
-
-	r := newTestRegion(t, state.VersionEncryption)
+func TestNothingIsEncryptedUntilAllRegionsHaveAnswered(t *testing.T) {
+	r := newTestRegion(t)
 	r.others = map[string]error{"eu-west": errors.New("unreachable")}
-	a = r.mustStart("a", 1)
+	a := r.mustStart("a", 1)
 	r.requirePrimary(0, a)
-	assert.Contains(t, a.Status().Waiting, "eu-west confirms that its upgrade is finalized: unreachable")
+	assert.Contains(t, a.Status().Waiting, "every region must be reachable, but eu-west isn't: unreachable")
 
 	r.others = nil
 	r.requirePrimary(1, a)
@@ -126,7 +116,7 @@ func TestNothingIsEncryptedUntilAllRegionsHaveFinalized(t *testing.T) {
 }
 
 func TestKeyBecomesPrimaryOnceAllNodesListItFirst(t *testing.T) {
-	r := newTestRegion(t, state.VersionEncryption)
+	r := newTestRegion(t)
 	b := r.mustStart("b")
 	a := r.mustStart("a", 1)
 	r.requirePrimary(0, a, b)
@@ -144,7 +134,7 @@ func TestKeyBecomesPrimaryOnceAllNodesListItFirst(t *testing.T) {
 }
 
 func TestKeyInUseIsRequiredUntilAllStoresAreDrainedOfIt(t *testing.T) {
-	r := newTestRegion(t, state.VersionEncryption)
+	r := newTestRegion(t)
 	r.mustStart("a", 1)
 	for _, keys := range []keyring.Keys{nil, keyringtest.Keys(2)} {
 		_, err := r.start("a", keyring.New(keys))
@@ -170,7 +160,7 @@ func TestKeyInUseIsRequiredUntilAllStoresAreDrainedOfIt(t *testing.T) {
 
 // The log is that of a backup which a rotation has rewritten since.
 func TestRestoredRegionNeedsNoRetiredKey(t *testing.T) {
-	r := newTestRegion(t, state.VersionEncryption)
+	r := newTestRegion(t)
 	r.mustStart("a", 1)
 	r.mustStart("a", 2, 1)
 
@@ -186,7 +176,7 @@ func TestRestoredRegionNeedsNoRetiredKey(t *testing.T) {
 }
 
 func TestRegionGoesOnWithoutAKeyThatIsDeclaredLost(t *testing.T) {
-	r := newTestRegion(t, state.VersionEncryption)
+	r := newTestRegion(t)
 	r.mustStart("a", 1)
 	a, err := r.start("a", keyring.New(keyringtest.Keys(2), keyringtest.ID(1)))
 	require.NoError(t, err)
@@ -216,7 +206,7 @@ func (r *testRegion) writesAfterAMinute(m *Manager, failure error) bool {
 
 func TestNodeThatMayHaveMissedARotationStopsWriting(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		r := newTestRegion(t, state.VersionEncryption)
+		r := newTestRegion(t)
 		require.True(t, r.writesAfterAMinute(r.mustStart("a"), shard.ErrUnavailable), "it has no keys")
 		a, b := r.mustStart("a", 1), r.mustStart("b", 1)
 		require.False(t, r.writesAfterAMinute(a, shard.ErrUnavailable))
@@ -232,7 +222,7 @@ func TestNodeThatMayHaveMissedARotationStopsWriting(t *testing.T) {
 
 // The other half would keep writing with the previous key.
 func TestHalfOfASplitRegionDoesNotChangeTheKey(t *testing.T) {
-	r := newTestRegion(t, state.VersionEncryption)
+	r := newTestRegion(t)
 	a := r.mustStart("a", 1)
 	r.pool = &logpb.Placement{Voters: []*logpb.PoolVoter{{Name: "a"}, {Name: "b"}}}
 	require.NoError(t, a.SetKeys(keyringtest.Keys(2, 1), nil))

@@ -36,7 +36,7 @@ type Duplicate struct {
 	Original string `json:"original"` // the gossip address of the process that kept the name
 }
 
-// introduction is what a process says about itself when it exchanges member lists. Older versions don't send it.
+// introduction is what a process says about itself when it exchanges member lists.
 type introduction struct {
 	Name       string           `json:"name"`
 	Address    string           `json:"address"`
@@ -170,8 +170,8 @@ func (c *nameClaim) takeElsewhere() []string {
 }
 
 // ClaimName returns when this node has looked for other processes with its name, and either no such process is left or
-// NameLost is closed. It waits for a process that is stopping. A process that runs an older version doesn't say whether
-// it is stopping, and keeps the name if it is still running after stopTime.
+// NameLost is closed. It waits for a process that is stopping. That process keeps the name if it is still running
+// after stopTime.
 func (m *Members) ClaimName(ctx context.Context) error {
 	if m.IsFixed() {
 		return nil

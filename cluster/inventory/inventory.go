@@ -3,7 +3,6 @@ package inventory
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync/atomic"
@@ -20,7 +19,6 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
 )
@@ -225,9 +223,6 @@ func problemsOf(answers []answer) (problems []Problem) {
 }
 
 func noAnswerReason(err error) string {
-	if status.Code(err) == codes.Unimplemented || errors.Is(err, shard.ErrUnsupported) {
-		return "it runs an older version that does not support this request"
-	}
 	return "no response: " + status.Convert(err).Message()
 }
 

@@ -45,10 +45,6 @@ func (x *Inventory) CollectPartitions(ctx context.Context, user string) Partitio
 
 	for _, p := range distinctPartitions(answers) {
 		rows := p.place.GetRows()
-		if rows == nil {
-			why := "it runs an older version: add --all to list its partition"
-			result.Problems = append(result.Problems, Problem{p.seenBy, why})
-		}
 		if rows.GetEvents()+rows.GetConversations() == 0 {
 			continue
 		}
@@ -106,10 +102,8 @@ func distinctPartitions(answers []answer) []sighting {
 
 	distinct := own
 	for _, seen := range foreign {
-		if i := slices.IndexFunc(distinct, seen.isSame); i < 0 {
+		if !slices.ContainsFunc(distinct, seen.isSame) {
 			distinct = append(distinct, seen)
-		} else if distinct[i].place.GetRows() == nil {
-			distinct[i].place.Rows = seen.place.GetRows() // its region runs an earlier release
 		}
 	}
 

@@ -11,15 +11,12 @@ import (
 	"github.com/parley-chat/parley/region/storage"
 )
 
-// answerOf returns the answer of a region whose database has some partitions. Without a database's ID, the region runs
-// an earlier release.
+// answerOf returns the answer of a region whose database has some partitions.
 func answerOf(region, database string, partitions ...string) answer {
 	found := &inventorypb.Found{Database: database}
 	for _, name := range partitions {
 		place := &inventorypb.Place{Region: name, Kind: string(storage.Database), Location: "db." + region}
-		if database != "" {
-			place.Rows = &inventorypb.Rows{Events: 1}
-		}
+		place.Rows = &inventorypb.Rows{Events: 1}
 		found.Places = append(found.Places, place)
 	}
 	return answer{From: region, Value: found}
@@ -58,10 +55,6 @@ func TestEachPartitionIsListedOnceAndStaleOnesAreMarked(t *testing.T) {
 		"a silent region may write either copy": {
 			[]answer{answerOf("us", "1", "eu"), answerOf("ap", "2", "eu"), silent},
 			[]string{"eu in db.us", "eu in db.ap"},
-		},
-		"an earlier release shares the database": {
-			[]answer{answerOf("us", "1", "eu", "us"), answerOf("eu", "", "eu", "us")},
-			[]string{"eu in db.eu", "us in db.us"},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 const (
@@ -100,10 +99,10 @@ func (h *heart) next(last *logpb.Heartbeat, origin string, now time.Time) *logpb
 }
 
 // readHeartbeat returns the last heartbeat in this node's replica of shard 0, which may be nil, and the log's origin.
-// ok is false without a replica, and while a binary that writes no heartbeats could still lead the shard.
+// ok is false without a replica.
 func (rec *Recorder) readHeartbeat() (last *logpb.Heartbeat, origin string, ok bool) {
 	local := commitlog.Find(rec.cluster.LocalShards(), 0)
-	if local == nil || !feature.Heartbeats.IsIn(local.Format().InUse) {
+	if local == nil {
 		return nil, "", false
 	}
 

@@ -77,7 +77,7 @@ func (tr *Tracker) Online(ctx context.Context, users []string) (map[string]bool,
 	}
 
 	online := make(map[string]bool, len(users))
-	for _, p := range slices.Concat(presences...) { // older nodes return no presences
+	for _, p := range slices.Concat(presences...) {
 		online[p.GetUser()] = p.GetStatus() == Online
 	}
 	return online, nil

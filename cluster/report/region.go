@@ -62,7 +62,7 @@ type Node struct {
 	Damaged bool `json:"damaged,omitempty"`
 
 	Search *Search `json:"search,omitempty"` // missing if the node does not index messages
-	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer, or runs an earlier version
+	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer
 	// FailedNotifications maps each notification channel that is failing on this node to the reason.
 	FailedNotifications map[string]string `json:"failed_notifications,omitempty"`
 	CertificateProblem  string            `json:"certificate_problem,omitempty"` // why ACME fails

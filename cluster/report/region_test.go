@@ -36,17 +36,6 @@ func TestAWrongClockIsShownAtItsNode(t *testing.T) {
 	}
 }
 
-func TestAVoterThatCannotReadTheLogIsOutdated(t *testing.T) {
-	told := &reportpb.Node{Shards: []*reportpb.Shard{{}}}
-	inUse := func(version uint32) []Shard { return []Shard{{Format: &commitlog.Format{InUse: version, Possible: 3}}} }
-	require.True(t, isOutdated(told, inUse(3)))
-	require.False(t, isOutdated(told, inUse(2)), "the upgrade is not finalized")
-	require.False(t, isOutdated(told, []Shard{{}}), "all have an earlier version")
-	require.False(t, isOutdated(nil, inUse(3)), "it has not answered")
-	told.Shards[0].Format = &reportpb.Format{InUse: 3, Possible: 3}
-	require.False(t, isOutdated(told, inUse(3)))
-}
-
 func TestTheMostCompleteLogHasTheGreatestLastEntry(t *testing.T) {
 	told := make(map[string]*reportpb.Node)
 	tell := func(name, leader string, term, index uint64) {
@@ -88,7 +77,6 @@ func TestShardsKeepTheirNumbersWhenNodesHoldSome(t *testing.T) {
 	joining := &reportpb.Shard{Voters: []string{"a", "b"}, Format: &reportpb.Format{InUse: 4}}
 	shards = shardsOf(map[string]*reportpb.Node{"a": told, "b": {Shards: []*reportpb.Shard{joining}}})
 	require.Nil(t, shards[0].Voters[0].Behind, "a has no copy")
-	require.False(t, isOutdated(told, shards))
 }
 
 type idleNode struct{}

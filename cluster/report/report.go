@@ -405,11 +405,6 @@ func (r *Reporter) Region(ctx context.Context) Region {
 
 	for i := range nodes {
 		nodes[i].Damaged = !nodes[i].Ready && r.members.IsDamaged(nodes[i].Name)
-		if n := &nodes[i]; n.Ready && isOutdated(reports[n.Name], shards) {
-			n.Ready = false
-			n.Why = "it runs an older version that cannot read the commit log now that the upgrade " +
-				"is finalized: install the same version as the other voters"
-		}
 	}
 
 	slices.SortFunc(nodes, func(a, b Node) int { return strings.Compare(a.Name, b.Name) })
@@ -491,18 +486,6 @@ func (r *Reporter) addUnseen(nodes []Node, shards []Shard, otherKeys []string, u
 
 func unseenVoter(name string) Node {
 	return Node{Name: name, Role: "voter", Why: "not visible to the other nodes: it is stopped or partitioned"}
-}
-
-// isOutdated reports whether a voter runs a binary that cannot read the entries of a shard.
-// The first release reports no version, and reports that it is ready even if it cannot apply the log.
-func isOutdated(n *reportpb.Node, shards []Shard) bool {
-	for i, s := range n.GetShards() {
-		if s.GetFormat() == nil && i < len(shards) && shards[i].Format != nil &&
-			shards[i].Format.InUse > state.VersionFirstRelease {
-			return true
-		}
-	}
-	return false
 }
 
 // noAnswerReason returns the reason why a node did not answer this node.

@@ -28,10 +28,6 @@ Run this against any node in any region. If a region is down, the others still e
 			if err != nil {
 				return err
 			}
-			if r.StillActive {
-				warnf(cmd, "%s was not deactivated because the upgrade is not finalized: see parley admin revoke",
-					req.User)
-			}
 			label, incomplete := "messages deleted", "incomplete: run the same command again to resume"
 			if req.OnlyCount {
 				label, incomplete = "messages that would be deleted", "the count is incomplete"

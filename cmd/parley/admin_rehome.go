@@ -65,13 +65,9 @@ or completed if the home has already changed.`,
 				return err
 			case req.Dry:
 				return printf(cmd, "%s", describeDryRehome(req, candidates))
-			case req.From == "" || req.From == req.To:
-			case candidates.IncludesNew:
+			case candidates.IncludesNew && req.From != req.To:
 				notef(cmd, "new users of %s are assigned to %s too, until you run "+
 					"parley admin rehome --from %[1]s --to %[1]s", req.From, req.To)
-			default:
-				notef(cmd, "new users are still assigned to %s: finalize its upgrade, then run this command again",
-					req.From)
 			}
 			return moveWithProgress(cmd, api, candidates, req.To)
 		},

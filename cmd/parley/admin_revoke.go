@@ -39,10 +39,6 @@ be open, because they are unreachable or split. They catch up when they are back
 			if r.Unknown {
 				warnUnknownUser(cmd, req.User)
 			}
-			if len(r.Bots) > 0 {
-				notef(cmd, "note: %s's bots keep their access: %s. To revoke them too, run parley admin deactivate",
-					req.User, strings.Join(r.Bots, ", "))
-			}
 			noteRemains(cmd, req.User, r.Remains)
 			return printRevocation(cmd, req, r)
 		},
@@ -84,25 +80,15 @@ func noteRemains(cmd *cobra.Command, user string, r *admin.Remains) {
 	}
 }
 
-// printRevocation prints what was revoked. It returns an error if the command must be repeated.
+// printRevocation prints what was revoked.
 func printRevocation(cmd *cobra.Command, req admin.RevokeRequest, r admin.RevokeResult) error {
 	text := fmt.Sprintf("revoked: the token %s\n", req.TokenID)
 	if req.TokenID == "" {
 		text = fmt.Sprintf("revoked: all tokens of %s issued up to %s UTC\n", req.User, r.Upto.Format(time.DateTime))
 	}
 
-	var again []string
 	for _, p := range r.Pending {
-		if p.Again {
-			again = append(again, p.Region)
-			continue
-		}
 		text += fmt.Sprintf("pending in %s: %s. The region will revoke them once it is reachable\n", p.Region, p.Why)
 	}
-
-	if err := printf(cmd, "%s", text); err != nil || len(again) == 0 {
-		return err
-	}
-	return fmt.Errorf("not revoked in %s: the upgrade there is not finalized. "+
-		"Run parley admin finalize-upgrade there, then repeat this command", strings.Join(again, ", "))
+	return printf(cmd, "%s", text)
 }

@@ -145,7 +145,7 @@ func (z Zone) Write(dir string) (files []string, err error) {
 }
 
 // SharedCheck returns the URL of the health check for the shared name: Check with the parameter dns. A node fails it
-// while its region should get no new clients. Earlier versions ignore the parameter.
+// while its region should get no new clients.
 func (z Zone) SharedCheck() string {
 	check, _, _ := strings.Cut(z.Check, "#")
 	if strings.Contains(check, "?") {

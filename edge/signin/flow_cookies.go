@@ -36,14 +36,12 @@ func (i *Issuer) saveFlow(w http.ResponseWriter, r *http.Request, f flow) error 
 		return err
 	}
 
-	others := slices.DeleteFunc(flowCookies(r), func(c *http.Cookie) bool { return c.Name == flowCookie })
+	others := flowCookies(r)
 	for _, c := range others[:max(0, len(others)+1-maxFlows)] {
 		setFlowCookie(w, r, c.Name, "")
 	}
 
 	setFlowCookie(w, r, flowCookie+"-"+f.State, sealed)
-	// During an upgrade, the callback may reach a node that reads only this name.
-	setFlowCookie(w, r, flowCookie, sealed)
 	return nil
 }
 

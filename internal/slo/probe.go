@@ -20,7 +20,7 @@ const (
 
 var skipReasons = map[string]string{
 	ProbeCutOff:     "the probing region reached none of the others",
-	ProbeRejected:   "it rejects probes: upgrade it, or give all regions the same auth.keys",
+	ProbeRejected:   "it rejects probes: give all regions the same auth.keys",
 	ProbeUntrusted:  "its certificate is signed by an unknown authority: set probes.ca_file in the other regions",
 	ProbeMisrouted:  "its client URL leads to another region: give it its own edge.advertise",
 	ProbeUnanswered: "it has yet to answer a probe: check that other regions can reach its edge.advertise",

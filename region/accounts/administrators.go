@@ -8,7 +8,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // setupUser is the name of the record that has the links for the first administrator. No account can have it.
@@ -26,10 +25,6 @@ func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error
 //
 // Granting the role ends the user's ResetByAdministrator link, whose holder would otherwise get the role.
 func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {
-	if err := ls.peers.CheckOthers(feature.BuiltInAccounts); err != nil {
-		return err
-	}
-
 	if err := ls.accounts.decideRole(ctx, user, isAdministrator); err != nil {
 		return err
 	}
@@ -55,9 +50,6 @@ func (ls *Logins) Administrators(ctx context.Context) (users []string, err error
 // CreateSetupLink issues a link with which one person can register as the first administrator. It replaces the last
 // link of the same issuer, such as a node, in this region.
 func (ls *Logins) CreateSetupLink(ctx context.Context, issuer string) (Link, error) {
-	if err := ls.peers.CheckOthers(feature.BuiltInAccounts); err != nil {
-		return Link{}, err
-	}
 	if err := ls.checkNoAdministrator(ctx, ErrHasAdministrator); err != nil {
 		return Link{}, err
 	}

@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -75,10 +74,7 @@ func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logp
 // nothing. The error wraps ErrNameTaken if that account is not theirs. If it would be new, the error wraps
 // ErrReservedName for a reserved name, and signup.ErrNotRegistered if only registration creates users.
 //
-// Until all regions have finalized the upgrade that introduced bindings, the exact name selects the account and there
-// is nothing to claim, so that all regions agree on who a token belongs to.
-//
-// Until then, and for a person who is bound to the account with their name, only the shard of that name must answer.
+// For a person who is bound to the account with their name, only the shard of that name must answer.
 func (bs *Bindings) FindAccount(ctx context.Context, p Person) (Account, error) {
 	if p.Subject == "" {
 		return bs.accountNamed(ctx, p.Name)
@@ -92,20 +88,7 @@ func (bs *Bindings) FindAccount(ctx context.Context, p Person) (Account, error) 
 	if b := bindingOf(q.GetSubject(), known); b != nil && !b.GetSuperseded() {
 		return Account{User: bs.bestAvailableBinding(ctx, q, known).GetUser()}, nil
 	}
-
-	canBind, err := bs.peers.Has(ctx, bs.shards.OfUser(p.Name), feature.Bindings)
-	if err != nil {
-		return Account{}, err
-	}
-	if canBind {
-		return bs.searchAccount(ctx, p)
-	}
-
-	// The person may be bound anyway, if a region of an earlier version was added since.
-	if b := bs.bestAvailableBinding(ctx, q, known); b != nil {
-		return Account{User: b.GetUser()}, nil
-	}
-	return bs.accountNamed(ctx, p.Name)
+	return bs.searchAccount(ctx, p)
 }
 
 // bestAvailableBinding returns the binding of the subject in q, or nil, from known and from the shards that answer
@@ -278,9 +261,6 @@ func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) erro
 // Bind gives an account to a person in all regions, whatever their name at the issuer is. If the account was bound to
 // someone else, its tokens are revoked. An account that the person had before stays closed to everybody else.
 func (bs *Bindings) Bind(ctx context.Context, user, issuer, subject string) error {
-	if err := bs.peers.Check(ctx, bs.shards.OfUser(user), feature.Bindings); err != nil {
-		return err
-	}
 	if err := bs.signUp.CheckUser(ctx, user); err != nil {
 		return err
 	}

@@ -3,7 +3,6 @@ package accounts_test
 import (
 	"fmt"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -12,55 +11,18 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
-	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// soloRegion returns a region of one shard, whose voters can read entries up to version.
-func soloRegion(t *testing.T, version *atomic.Uint32) *region.Region {
+// soloRegion returns a region of one shard.
+func soloRegion(t *testing.T) *region.Region {
 	t.Helper()
-	return region.New("aa", regiontest.Open(t, 1, version.Load), nil)
-}
-
-// upgradingRegions are two other regions, of which cc has not finalized version 4.
-type upgradingRegions struct{ region.OtherRegions }
-
-func (upgradingRegions) Names() []string { return []string{"bb", "cc"} }
-
-func (upgradingRegions) Info(name string) peers.Info {
-	return peers.Info{Version: map[string]uint32{"bb": 4, "cc": 3}[name]}
-}
-
-func TestNameAloneSelectsTheAccountUntilAllRegionsAreUpgraded(t *testing.T) {
-	t.Parallel()
-	var version atomic.Uint32
-	version.Store(3)
-	r := soloRegion(t, &version)
-	require.NoError(t, r.Homes.RegisterLocally(t.Context(), "Ann"))
-	ann := accounts.Person{Issuer: "https://accounts.example.net", Subject: "1", Name: "ann"}
-	requireAsBefore := func(r *region.Region) {
-		t.Helper()
-		account, err := r.Bindings.FindAccount(t.Context(), ann)
-		require.NoError(t, err)
-		require.Equal(t, accounts.Account{User: "ann"}, account)
-		require.ErrorIs(t, r.Bindings.Bind(t.Context(), "ann", ann.Issuer, "1"), feature.ErrNotFinalized)
-	}
-	requireAsBefore(r)
-	version.Store(4)
-	requireAsBefore(region.New("aa", r.Shards(), upgradingRegions{}))
-
-	account, err := r.Bindings.FindAccount(t.Context(), ann)
-	require.NoError(t, err)
-	require.Equal(t, "Ann", account.User)
-	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), account.Claim))
+	return region.New("aa", regiontest.Open(t, 1, nil), nil)
 }
 
 func TestExistingAccountsKeepTheirNames(t *testing.T) {
 	t.Parallel()
-	var version atomic.Uint32
-	version.Store(4)
-	r := soloRegion(t, &version)
+	r := soloRegion(t)
 	for _, user := range []string{"Ann", "ann", "aB3x"} {
 		require.NoError(t, r.Homes.RegisterLocally(t.Context(), user))
 	}
@@ -79,9 +41,7 @@ func TestExistingAccountsKeepTheirNames(t *testing.T) {
 
 func TestOneOfTwoSimultaneousSignInsGetsTheAccount(t *testing.T) {
 	t.Parallel()
-	var version atomic.Uint32
-	version.Store(4)
-	r := soloRegion(t, &version)
+	r := soloRegion(t)
 	var found []accounts.Account
 	for _, subject := range []string{"1", "1", "2"} {
 		account, err := r.Bindings.FindAccount(t.Context(), accounts.Person{
@@ -106,9 +66,7 @@ func nameInShard(prefix string, sh int) string {
 
 func TestSignInNeedsOnlyTheShardOfItsAccount(t *testing.T) {
 	t.Parallel()
-	var version atomic.Uint32
-	version.Store(3)
-	r := region.New("aa", regiontest.Open(t, 2, version.Load), nil)
+	r := region.New("aa", regiontest.Open(t, 2, nil), nil)
 	waiting := region.New("aa", []shard.Shard{r.Shards()[0], {Client: regiontest.Leaderless{Waits: true}}}, nil)
 	failing := region.New("aa", []shard.Shard{r.Shards()[0], {Client: regiontest.Leaderless{}}}, nil)
 	ann := accounts.Person{Issuer: "https://accounts.example.net", Subject: "1", Name: nameInShard("ann", 0)}
@@ -123,10 +81,7 @@ func TestSignInNeedsOnlyTheShardOfItsAccount(t *testing.T) {
 		_, err := failing.Bindings.FindAccount(t.Context(), ann)
 		require.ErrorIs(t, err, shard.ErrUnavailable, why)
 	}
-	requireAccount(failing, ann, ann.Name) // before the upgrade is finalized
-	requireAccount(waiting, ann, ann.Name)
 
-	version.Store(4)
 	requireAccount(failing, accounts.Person{Name: ann.Name}, ann.Name)
 	requireUnavailable("the other shard may have her binding")
 	account, err := r.Bindings.FindAccount(t.Context(), ann)

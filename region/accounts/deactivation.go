@@ -40,7 +40,7 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpir
 		return err
 	}
 
-	// The revocations keep the tokens invalid after a reactivation. Regions of an earlier version apply them too.
+	// The revocations keep the tokens invalid after a reactivation.
 	revocations := []*logpb.Revocation{{User: user, Upto: now.Unix()}}
 	if !tokensExpire.IsZero() && !state.MayBeBot(user) { // as in Revoke
 		revocations[0].Expires = tokensExpire.UnixMilli()

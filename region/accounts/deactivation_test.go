@@ -1,7 +1,6 @@
 package accounts_test
 
 import (
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -10,9 +9,7 @@ import (
 
 func TestDeactivationRevokesABotsTokenForGood(t *testing.T) {
 	t.Parallel()
-	var version atomic.Uint32
-	version.Store(4)
-	a, now := soloRegion(t, &version).Accounts, time.Now()
+	a, now := soloRegion(t).Accounts, time.Now()
 	tokensExpire := now.Add(time.Hour)
 	for user, expires := range map[string]int64{"ann": tokensExpire.UnixMilli(), "ben:helper": 0} {
 		require.NoError(t, a.Deactivate(t.Context(), user, now, tokensExpire))

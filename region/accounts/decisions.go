@@ -7,7 +7,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -29,7 +28,7 @@ func (a *Accounts) decide(
 		return nil, err
 	}
 
-	basis.SkipsSpareGrants = author != nil && feature.SpareGrants.IsIn(bootstrap.GetInUse())
+	basis.SkipsSpareGrants = author != nil
 	for _, c := range changes {
 		c.User = user
 		if c.GetRight() == logpb.Right_ACTIVE_ACCOUNT {
@@ -83,10 +82,6 @@ func roleChange(login *logpb.Login, isGrant bool) *logpb.RightChange {
 // decideRole records in all shards that a user gets or loses the administrator role.
 func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) error {
 	own := a.shards.OfUser(user)
-	if canDecide, err := a.peers.Has(ctx, own, feature.RoleDecisions); err != nil || !canDecide {
-		return err
-	}
-
 	login, err := readLogin(ctx, own, user)
 	if err != nil || (isGrant && login.GetDeactivated()) { // the change of the login is refused
 		return err

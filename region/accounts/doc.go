@@ -58,8 +58,7 @@
 //
 // A recovered region may have old credentials from a backup. It signs nobody in until the shard has the database's
 // accounts, and has reconciled with the regions that respond. It changes no credential and redeems no link until it has
-// reconciled with all regions (login_requests.go). An entry records that a shard has the database's accounts; at entry
-// version 4, only the leader's memory does.
+// reconciled with all regions (login_requests.go). An entry records that a shard has the database's accounts.
 //
 // # Bots and people
 //

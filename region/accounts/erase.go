@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
@@ -67,7 +66,7 @@ func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (event
 		}
 
 		for i, name := range others {
-			n, err := er.eraseIn(ctx, name, accounts[0], onlyCount)
+			n, err := er.remote.Erase(ctx, name, accounts[0], onlyCount)
 			events += n
 			if err != nil && errs[1+i] == nil {
 				errs[1+i] = IncompleteErasure(name, err)
@@ -88,16 +87,6 @@ func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (event
 // its text in the audit log.
 func IncompleteErasure(region string, reason error) error {
 	return fmt.Errorf("the erasure in %s is incomplete: %w", region, reason)
-}
-
-// eraseIn runs EraseLocal in another region.
-func (er *Eraser) eraseIn(ctx context.Context, region, user string, onlyCount bool) (events int, err error) {
-	if !onlyCount {
-		if err := er.checkKeepsRooms(ctx, region, user); err != nil {
-			return 0, err
-		}
-	}
-	return er.remote.Erase(ctx, region, user, onlyCount)
 }
 
 // EraseLocal is Erase for one account and for what this region has. With onlyCount, only one region counts each
@@ -224,7 +213,7 @@ func (x *erasure) eraseCurrentTopic(ctx context.Context, sh shard.Shard, c *logp
 
 	erase := &logpb.EraseEvents{Conv: c.GetConv(), User: x.user}
 	stamp := logpb.ToStamp(topic.GetTs(), topic.GetN())
-	x.addTopic(ctx, sh, erase, &event.Event{Origin: topic.GetOrigin(), Seq: topic.GetSeq(), Stamp: stamp})
+	addTopic(erase, &event.Event{Origin: topic.GetOrigin(), Seq: topic.GetSeq(), Stamp: stamp})
 	_, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase})
 	return err
 }
@@ -254,7 +243,7 @@ func (x *erasure) erasePages(
 			case !e.IsRoomChange():
 				x.addMessage(erase, e)
 			case e.Kind == event.KindTopic && withTopics:
-				x.addTopic(ctx, sh, erase, e)
+				addTopic(erase, e)
 			}
 		}
 
@@ -282,12 +271,7 @@ func (x *erasure) addMessage(erase *logpb.EraseEvents, e *event.Event) {
 }
 
 // addTopic adds a topic that the user has set to a command. The user's topics are added in their order.
-func (x *erasure) addTopic(ctx context.Context, sh shard.Shard, erase *logpb.EraseEvents, e *event.Event) {
-	if err := x.peers.Check(ctx, sh, feature.TopicErasure); err != nil {
-		x.note(fmt.Errorf("erase topics: %w", err))
-		return
-	}
-
+func addTopic(erase *logpb.EraseEvents, e *event.Event) {
 	erase.Events = append(erase.Events, &logpb.Pos{Origin: e.Origin, Seq: e.Seq})
 	erase.Topic = &logpb.Topic{Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin}
 }
@@ -297,9 +281,6 @@ func (x *erasure) addTopic(ctx context.Context, sh shard.Shard, erase *logpb.Era
 func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 	for after := []byte(nil); ; {
 		messages, next, err := sh.ForwardedMessages(ctx, x.user, after)
-		if errors.Is(err, shard.ErrUnsupported) {
-			return nil // the leader runs an earlier version, whose log has no such messages
-		}
 		if err != nil {
 			return err
 		}
@@ -328,9 +309,9 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 
 // eraseReportedTexts deletes the copies of the user's messages that reports have kept in a shard.
 func (x *erasure) eraseReportedTexts(ctx context.Context, sh shard.Shard) error {
-	hasTexts, err := x.peers.Has(ctx, sh, feature.ReportedTexts)
-	if hasTexts && !x.onlyCount {
-		_, err = sh.Execute(ctx, &logpb.Command{EraseReportedTexts: x.user})
+	if x.onlyCount {
+		return nil
 	}
+	_, err := sh.Execute(ctx, &logpb.Command{EraseReportedTexts: x.user})
 	return err
 }

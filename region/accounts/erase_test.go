@@ -145,21 +145,3 @@ func TestEraseIncludesTopics(t *testing.T) {
 		require.Equal(t, []string{"by ben"}, topics)
 	}
 }
-
-// Before the upgrade is finalized, Erase deletes the messages and reports the topics that are left.
-func TestEraseReportsTopicsThatItCannotEraseYet(t *testing.T) {
-	sh, room := regiontest.Open(t, 1, func() uint32 { return 3 })[0], event.NewRoom()
-	owner := []*logpb.Member{{User: "ann", Home: "aa", Role: event.RoleOwner}}
-	regiontest.Execute(t, sh, &logpb.Command{CreateConversation: &logpb.ConversationChange{
-		Conv: room[:], By: "ann", Kind: event.ConvRoom, Members: owner,
-	}})
-	regiontest.Execute(t, sh, &logpb.Command{ChangeRoom: &logpb.ConversationChange{
-		Conv: room[:], By: "ann", Kind: event.KindTopic, Topic: "plans",
-	}})
-	regiontest.Execute(t, sh, &logpb.Command{PostEvent: &logpb.Event{
-		Conv: room[:], From: "ann", Key: "key", Kind: event.KindMessage, Text: "hello",
-	}})
-	n, err := region.New("aa", []shard.Shard{sh}, nil).Eraser.Erase(t.Context(), "ann", false)
-	require.ErrorContains(t, err, "erase topics: cannot use erasure of topics until the upgrade of aa is finalized")
-	require.Equal(t, 1, n)
-}

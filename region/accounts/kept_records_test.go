@@ -48,8 +48,8 @@ func (k testKey) revoke(device testKey, keeps int) string {
 
 // eraseRecords stores batches of ann's records, each later than the one before, and erases her twice. It returns the
 // records that remain.
-func eraseRecords(t *testing.T, version uint32, batches ...[]string) (texts []string, err error) {
-	shards := regiontest.Open(t, 1, func() uint32 { return version })
+func eraseRecords(t *testing.T, batches ...[]string) (texts []string, err error) {
+	shards := regiontest.Open(t, 1, nil)
 	for _, batch := range batches {
 		add := &logpb.AddRecords{User: "ann"}
 		for _, text := range batch {
@@ -88,14 +88,9 @@ func TestErasureKeepsOnlyPlainRecordsAboutKeys(t *testing.T) {
 		unsigned[:strings.LastIndex(unsigned, ".")+1] + "a-diary",
 		stranger.revoke(laptop, 0),
 	}
-	kept, err := eraseRecords(t, state.Version, append(junk, needed...))
+	kept, err := eraseRecords(t, append(junk, needed...))
 	require.NoError(t, err)
 	require.ElementsMatch(t, needed, kept)
-
-	_, err = eraseRecords(t, 4, needed)
-	require.NoError(t, err)
-	_, err = eraseRecords(t, 4, junk)
-	require.ErrorContains(t, err, "erase signed records", "the operator must repeat it after the upgrade")
 }
 
 func TestErasureKeepsTheOldestRecordsAndRevivesNoDevice(t *testing.T) {
@@ -106,13 +101,13 @@ func TestErasureKeepsTheOldestRecordsAndRevivesNoDevice(t *testing.T) {
 		junk = append(junk, stolen.approve(testKey(fmt.Sprint(i))))
 	}
 	before := []string{laptop.approve(stolen)}
-	kept, err := eraseRecords(t, state.Version, oldest, before, junk)
+	kept, err := eraseRecords(t, oldest, before, junk)
 	require.NoError(t, err)
 	require.Subset(t, kept, append(before, oldest...))
 	require.InDelta(t, state.MaxKeptBytes-250, len(strings.Join(kept, "")), 250)
 
 	after := []string{root.approve(phone), phone.revoke(stolen, 0)}
-	kept, err = eraseRecords(t, state.Version, oldest, before, junk, after)
+	kept, err = eraseRecords(t, oldest, before, junk, after)
 	require.NoError(t, err)
 	require.ElementsMatch(t, oldest, kept)
 }
@@ -121,7 +116,7 @@ func TestDroppedRevokeRevivesNoneOfItsDevices(t *testing.T) {
 	const root, laptop, phone, browser testKey = "root", "laptop", "phone", "browser"
 	unaffected := []string{root.sign("root", `"n":1`), root.approve(laptop)}
 	revoke := laptop.sign("revoke", fmt.Sprintf(`"device":%q,"also":[%q],"note":"a diary"`, phone, browser))
-	kept, err := eraseRecords(t, state.Version, unaffected, []string{root.approve(phone), root.approve(browser), revoke})
+	kept, err := eraseRecords(t, unaffected, []string{root.approve(phone), root.approve(browser), revoke})
 	require.NoError(t, err)
 	require.ElementsMatch(t, unaffected, kept)
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,8 +34,6 @@ func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest
 
 	code := state.Code(reply.GetCode())
 	switch {
-	case code == state.Unsupported || errors.Is(err, shard.ErrUnsupported):
-		return nil, feature.BuiltInAccounts.MissingIn(region)
 	case err != nil || code == "":
 		return reply, err
 	case code == state.Conflict && q.GetChange() == nil:

@@ -17,8 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/signup"
 )
 
-// Errors of Logins. Its methods also return ErrNameTaken, ErrReservedName, feature.ErrNotFinalized and
-// shard.ErrUnavailable.
+// Errors of Logins. Its methods also return ErrNameTaken, ErrReservedName and shard.ErrUnavailable.
 var (
 	// ErrNoAccount means that a user is unknown, or uses tokens or single sign-on.
 	ErrNoAccount = errors.New("no built-in account has this username")

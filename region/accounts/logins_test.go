@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -28,7 +27,7 @@ type withAnn struct {
 
 func newWithAnn(t *testing.T) withAnn {
 	t.Helper()
-	r := withAnn{region.New("aa", regiontest.Open(t, 2, func() uint32 { return state.Version }), nil), t}
+	r := withAnn{region.New("aa", regiontest.Open(t, 2, nil), nil), t}
 	_, err := r.Logins.Register(t.Context(), accounts.Registration{Name: " Ann ", PasswordHash: "old"})
 	require.NoError(t, err)
 	return r
@@ -79,22 +78,6 @@ func TestNormalizeNameRefusesNamesOfOtherKinds(t *testing.T) {
 		_, err := accounts.NormalizeName(name)
 		require.ErrorIs(t, err, accounts.ErrBadName, name)
 	}
-}
-
-func TestAccountsWaitForTheUpgradeOfAllRegions(t *testing.T) {
-	t.Parallel()
-	var version atomic.Uint32
-	version.Store(3)
-	r := soloRegion(t, &version)
-	requireRefused := func(r *region.Region) {
-		t.Helper()
-		_, err := r.Logins.Register(t.Context(), accounts.Registration{Name: "ann", PasswordHash: "old"})
-		require.ErrorIs(t, err, feature.ErrNotFinalized)
-		require.ErrorIs(t, r.Logins.SetAdministrator(t.Context(), "ann", true), feature.ErrNotFinalized)
-	}
-	requireRefused(r)
-	version.Store(4)
-	requireRefused(region.New("aa", r.Shards(), upgradingRegions{}))
 }
 
 func TestCredentialsChangeOnlyFromTheirLatestState(t *testing.T) {

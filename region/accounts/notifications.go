@@ -2,7 +2,6 @@ package accounts
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -75,9 +74,6 @@ func (a *Accounts) eraseNotifications(ctx context.Context, user string) error {
 func eraseNotices(ctx context.Context, sh shard.Shard, user string) error {
 	for range 2 { // removing a digest's notice leaves one for the next digest, if that was requested
 		notices, err := sh.NoticesOf(ctx, user)
-		if errors.Is(err, shard.ErrUnsupported) {
-			return nil // the leader runs an earlier version, whose log has none
-		}
 		if err != nil || len(notices) == 0 {
 			return err
 		}

@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -44,7 +43,7 @@ func (p *People) Admit(ctx context.Context, user string) error {
 	}
 
 	err := p.record(ctx, user)
-	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) || errors.Is(err, feature.ErrNotFinalized) {
+	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) {
 		return nil
 	}
 	return err
@@ -56,7 +55,7 @@ func (p *People) record(ctx context.Context, user string) error {
 	first := p.shards.OfUser(state.BotCreator(user))
 	a, err := first.Account(ctx, user)
 	if err == nil && !state.IsPerson(a) {
-		a, err = p.takeName(ctx, first, user)
+		a, err = takeName(ctx, first, user)
 	}
 	if err != nil {
 		return fmt.Errorf("record that %s is a person: %w", user, err)
@@ -72,10 +71,7 @@ func (p *People) record(ctx context.Context, user string) error {
 }
 
 // takeName gives a name to a person in the shard of the name's prefix, and returns the resulting account.
-func (p *People) takeName(ctx context.Context, sh shard.Shard, user string) (*logpb.Account, error) {
-	if err := p.peers.Check(ctx, sh, feature.People); err != nil {
-		return nil, err
-	}
+func takeName(ctx context.Context, sh shard.Shard, user string) (*logpb.Account, error) {
 	if err := putAccount(ctx, sh, &logpb.Account{User: user, Personhood: logpb.Personhood_PERSON}); err != nil {
 		return nil, err
 	}
@@ -86,9 +82,6 @@ func (p *People) takeName(ctx context.Context, sh shard.Shard, user string) (*lo
 func (p *People) copyToAll(ctx context.Context, user string, x logpb.Personhood) error {
 	putAll := func(shards []shard.Shard, a *logpb.Account) error {
 		return fanout.Do(ctx, personCopyTimeout, shards, func(ctx context.Context, sh shard.Shard) error {
-			if err := p.peers.Check(ctx, sh, feature.PersonCopies); err != nil {
-				return err
-			}
 			return putAccount(ctx, sh, a)
 		})
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -35,8 +34,8 @@ func (p *People) RecordEarlier(ctx context.Context, jobs *job.Runner) {
 		scan := &earlierScan{People: p, shard: p.shards[number]}
 		jobs.Run(ctx, earlierPeopleJob, func(ctx context.Context) error {
 			err := scan.resume(ctx)
-			if errors.Is(err, feature.ErrNotFinalized) || errors.Is(err, errBotsUnknown) {
-				return nil // parley status shows an unfinished upgrade, and a region that was never read
+			if errors.Is(err, errBotsUnknown) {
+				return nil // parley status shows a region that was never read
 			}
 			return err
 		}, "shard", number)
@@ -73,10 +72,6 @@ func (s *earlierScan) resume(ctx context.Context) error {
 
 // recordPage records the people on the next page of the shard's users.
 func (s *earlierScan) recordPage(ctx context.Context) error {
-	if err := s.peers.Check(ctx, s.shard, feature.People); err != nil {
-		return err
-	}
-
 	var candidates []*logpb.UserHome
 	var last string
 	err := s.shard.ReadAsLeader(ctx, func(view commitlog.LeaderView) (err error) {

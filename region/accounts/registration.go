@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -76,9 +75,6 @@ func NewHandle() []byte {
 func (ls *Logins) CheckName(ctx context.Context, name string) error {
 	name, err := NormalizeName(name)
 	if err != nil {
-		return err
-	}
-	if err := ls.peers.CheckOthers(feature.BuiltInAccounts); err != nil {
 		return err
 	}
 

@@ -65,7 +65,7 @@ func (a *Accounts) RevokeTokenOf(ctx context.Context, user string, x *logpb.Revo
 }
 
 // Spend records that a user has used a one-time value, such as a challenge, and reports whether that was its first use.
-// The record is a revocation, so other regions get it a moment later. Before entry version 4, every use is the first.
+// The record is a revocation, so other regions get it a moment later.
 func (a *Accounts) Spend(ctx context.Context, user, value string, expires time.Time) (isFirst bool, err error) {
 	x := &logpb.Revocation{TokenId: "spent:" + value, Expires: expires.UnixMilli()}
 	result, err := a.shards.OfUser(user).Execute(ctx, &logpb.Command{RevokeTokens: x})

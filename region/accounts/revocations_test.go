@@ -11,9 +11,8 @@ import (
 
 func TestAOneTimeValueHasOneFirstUse(t *testing.T) {
 	t.Parallel()
-	var version, firsts atomic.Uint32
-	version.Store(4)
-	a, expires := soloRegion(t, &version).Accounts, time.Now().Add(time.Hour)
+	var firsts atomic.Uint32
+	a, expires := soloRegion(t).Accounts, time.Now().Add(time.Hour)
 	var uses sync.WaitGroup
 	for _, value := range []string{"a", "a", "a", "b", "b"} {
 		uses.Go(func() {

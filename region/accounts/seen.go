@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -24,7 +23,7 @@ type Sighting struct {
 }
 
 // RecordSeen stores when people were last connected to this region, and the visits of those who roam, counted in days
-// of the given length. It does nothing until the region's upgrade is finalized.
+// of the given length.
 func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Duration) error {
 	type batch struct {
 		shard  int
@@ -49,7 +48,7 @@ func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Dur
 				}
 			}
 
-			if err := a.setSeen(ctx, x); err != nil {
+			if _, err := a.shards.OfUser(some[0].User).Execute(ctx, &logpb.Command{Seen: x}); err != nil {
 				return err
 			}
 		}
@@ -59,15 +58,7 @@ func (a *Accounts) RecordSeen(ctx context.Context, seen []Sighting, day time.Dur
 
 // eraseSeen removes when a user was last connected, and their visits.
 func (a *Accounts) eraseSeen(ctx context.Context, user string) error {
-	return a.setSeen(ctx, &logpb.Seen{Users: []string{user}, Forget: true})
-}
-
-// setSeen writes a command whose users are in one shard, if that shard supports it.
-func (a *Accounts) setSeen(ctx context.Context, x *logpb.Seen) error {
-	sh := a.shards.OfUser(x.GetUsers()[0])
-	isSupported, err := a.peers.Has(ctx, sh, feature.LastSeen)
-	if isSupported {
-		_, err = sh.Execute(ctx, &logpb.Command{Seen: x})
-	}
+	forget := &logpb.Seen{Users: []string{user}, Forget: true}
+	_, err := a.shards.OfUser(user).Execute(ctx, &logpb.Command{Seen: forget})
 	return err
 }

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -26,9 +24,6 @@ func readSignedSet(
 	for {
 		q := &logpb.SignedSets{Sets: []*logpb.SignedSet{wanted}, Bytes: signedRecordsPage}
 		page, err := sh.SignedSets(ctx, q)
-		if errors.Is(err, shard.ErrUnsupported) {
-			return nil, nil // the leader runs an earlier version, whose log has none
-		}
 		if err != nil {
 			return nil, err
 		}
@@ -47,7 +42,7 @@ func readSignedSet(
 var ErrKeysRemain = errors.New("the user's signing keys remain")
 
 // EraseSignedRecords removes a user's signed records in all regions, except those that others need: see
-// kept_records.go. If too many remain until the upgrade is finalized, the error is a refusal with state.Unsupported.
+// kept_records.go.
 func (er *Eraser) EraseSignedRecords(ctx context.Context, user string) error {
 	records, err := er.directory.SignedRecords(ctx, user)
 	if len(records) == 0 {
@@ -86,19 +81,4 @@ func (er *Eraser) EraseSignedRecords(ctx context.Context, user string) error {
 		return fmt.Errorf("erase signed records: %w", err)
 	}
 	return nil
-}
-
-// checkKeepsRooms returns an error if another region may run a release whose erasure would drop records that the user's
-// rooms need. It would drop them in all regions.
-func (er *Eraser) checkKeepsRooms(ctx context.Context, region, user string) error {
-	if !er.peers.Info(region).Lacks(feature.KeyErasure) {
-		return nil
-	}
-
-	records, err := er.directory.SignedRecords(ctx, user)
-	keys := KeyRecordsOf(user, records)
-	if keys.exceedLimit() || slices.ContainsFunc(keys.all, func(r *keyRecord) bool { return len(r.devices) > 1 }) {
-		return fmt.Errorf("it could break the user's encrypted rooms: %w", feature.KeyErasure.MissingIn(region))
-	}
-	return err
 }

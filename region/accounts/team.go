@@ -28,18 +28,9 @@ func (d *Directory) SetTeam(ctx context.Context, x *logpb.Profile) error {
 	}
 
 	if len(old.GetWords()) > 0 {
-		old = nil
 		x.KeepsName = false
 		x.KeepsPicture = false
 	}
-	if x.GetKeepsName() { // entry version 3 ignores these flags
-		x.Name = old.GetName()
-	}
-	if x.GetKeepsPicture() {
-		x.Picture = old.GetPicture()
-		x.PictureType = old.GetPictureType()
-	}
-
 	x.User = Team
 	return d.SetProfile(ctx, x)
 }

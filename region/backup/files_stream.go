@@ -50,8 +50,7 @@ func (*tarSink) List(context.Context, string) iter.Seq2[files.Stored, error] {
 // damagedDir has an empty object in the archive for each file that is left out because it is damaged.
 const damagedDir = "damaged/"
 
-// ListingDamage is the sink of SendFiles for a receiver that has asked for the damaged files. An earlier version would
-// reject them.
+// ListingDamage is the sink of SendFiles that also names the damaged files.
 type ListingDamage struct{ files.Sink }
 
 // SkipDamaged implements files.DamageSink.

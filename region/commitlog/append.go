@@ -1,11 +1,8 @@
 package commitlog
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"sync"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -78,37 +75,7 @@ func (l *Leader) reserve(ctx context.Context, size int64) error {
 // error, answer is not called. On a busy node the command first waits to be batched with other commands: see
 // commitTick.
 func (l *Leader) Append(ctx context.Context, cmd *logpb.Command, answer ResultFunc) error {
-	if len(cmd.GetReadMarks()) > 0 && !state.Supports(l.shard.version(), cmd) {
-		return l.appendMarks(ctx, cmd.GetReadMarks(), answer)
-	}
 	return l.enqueue(ctx, request{command: cmd, answer: answer})
-}
-
-// appendMarks is Append for read marks of several users, in a log whose version has no command for a batch of marks: it
-// writes one command for each user.
-func (l *Leader) appendMarks(ctx context.Context, marks []*logpb.ReadMark, answer ResultFunc) error {
-	var (
-		mu        sync.Mutex
-		remaining = len(marks)
-		firstErr  error
-	)
-	each := func(_ state.Result, err error) {
-		mu.Lock()
-		remaining--
-		firstErr = cmp.Or(firstErr, err)
-		last := remaining == 0
-		mu.Unlock()
-		if last {
-			answer(state.Result{}, firstErr)
-		}
-	}
-
-	for _, m := range marks {
-		if err := l.Append(ctx, &logpb.Command{ReadMark: m}, each); err != nil {
-			return err // remaining stays above 0, so answer is not called
-		}
-	}
-	return nil
 }
 
 // AppendSync appends a command and waits for its result.
@@ -151,13 +118,6 @@ func (l *Leader) enqueue(ctx context.Context, r request) error {
 
 	if l.ctx.Err() != nil {
 		return &NotLeader{}
-	}
-	if r.command.GetMeasurements() != nil && l.shard.version() < state.VersionMeasurements {
-		return fmt.Errorf("%w: some voters run an older version that cannot store measurements", ErrUnavailable)
-	}
-	if r.replicated.GetDatabase() && l.shard.version() < state.VersionDatabaseBatches {
-		return fmt.Errorf("%w: the commit log cannot be restored from the database until the upgrade is finalized: "+
-			"see parley admin finalize-upgrade", ErrUnavailable)
 	}
 
 	if r.command != nil && !state.Supports(l.shard.version(), r.command) {

@@ -13,6 +13,7 @@
 //     also wait on an idle node, for up to 20 ms, and no other command waits behind them meanwhile.
 //   - A Feed returns all rows after a position, in order, and reports its progress at least once a second. Feeds and
 //     writers do not wait for each other.
+//   - A Leader never serves a state below state.MinVersion: see upgrade.go.
 //   - Every command that Append accepts gets a result, even if the log is closed.
 //   - Open refuses a log if a part of it is missing or outdated: such a log could assign sequence numbers twice. A
 //     sparse log, which holds only some shards, opens without a shard that it lost, and gets it back without a vote.

@@ -128,8 +128,7 @@ func (f *Feed) Next(ctx context.Context) (Batch, error) {
 
 	if err == nil && f.region != "" && b.Upto > f.reported {
 		isDue := len(b.Rows) > 0 || f.shard.tail.lastFor(f.region) > f.reported
-		// Nodes of earlier versions tell other regions to wait for the very last row.
-		if isDue || time.Since(f.reportedAt) >= skippedInterval || f.shard.version() < state.VersionLastRowFor {
+		if isDue || time.Since(f.reportedAt) >= skippedInterval {
 			f.reported = b.Upto
 			f.reportedAt = time.Now()
 		}

@@ -97,18 +97,9 @@ func (s *Shard) currentLeader() *Leader {
 func (l LeaderView) Version() uint32 { return l.shard.version() }
 
 // AwaitsDatabase reports whether the region's database may have records that the shard has lost. meta is the shard's
-// metadata. Before state.VersionRestore, the log can't record a restore, so a recovered log waits again on every node
-// and after every restart.
+// metadata.
 func (l LeaderView) AwaitsDatabase(meta *logpb.Meta) bool {
-	b := meta.GetBootstrap()
-	switch version := l.Version(); {
-	case l.shard.hasRecords == nil || version < state.VersionDatabaseCopies:
-		return false
-	case version < state.VersionRestore:
-		return IDOf(b).IsRecovered() && !l.shard.hasRecords(l.shard.number)
-	default:
-		return meta.GetRestoredOrigin() != b.GetOrigin()
-	}
+	return l.shard.hasDatabase && meta.GetRestoredOrigin() != meta.GetBootstrap().GetOrigin()
 }
 
 // Read calls f, and keeps the shard open until f returns. It returns a *NotLeader if the shard was closed or dropped.
@@ -249,7 +240,7 @@ func (s *Shard) recheckLeadership() {
 }
 
 // becomeLeader creates the Leader after all earlier entries are applied. The first leader of a log also writes its
-// bootstrap.
+// bootstrap, and the first one with this binary converts an old log.
 func (s *Shard) becomeLeader() error {
 	term := s.raft.CurrentTerm()
 	transfersEnded := s.transfersEnded.Load()
@@ -279,6 +270,9 @@ func (s *Shard) becomeLeader() error {
 	if err := s.tail.failure(); err != nil {
 		return errors.Join(ErrUnavailable, err)
 	}
+	if err := s.convert(); err != nil {
+		return err
+	}
 
 	if previous := s.leader.Load(); previous != nil {
 		<-previous.proposals.drained // its callers learn of failures before their next requests can succeed
@@ -302,15 +296,18 @@ func (s *Shard) bootstrap(meta *logpb.Meta) error {
 	// A later bootstrap must have a later time.
 	bootstrappedAt := time.UnixMilli(max(now.UnixMilli(), former.BootstrappedAt+1))
 	isFounding := former.FirstOrigin == ""
-	e := &logpb.Entry{Version: s.version(), Now: now.UnixMilli(), Bootstrap: &logpb.Bootstrap{
+	return s.applyOwn(&logpb.Entry{Version: s.version(), Now: now.UnixMilli(), Bootstrap: &logpb.Bootstrap{
 		Origin:      event.NewOrigin(s.region, bootstrappedAt),
 		Shard:       uint32(s.number),
 		Shards:      uint32(s.shards),
 		FirstOrigin: former.FirstOrigin,
 		Version:     state.Version,
-		HasDatabase: (isFounding && s.hasRecords != nil) || meta.GetBootstrap().GetHasDatabase(),
-	}}
+		HasDatabase: (isFounding && s.hasDatabase) || meta.GetBootstrap().GetHasDatabase(),
+	}})
+}
 
+// applyOwn writes an entry before the shard has a Leader, and waits until it is applied.
+func (s *Shard) applyOwn(e *logpb.Entry) error {
 	data, err := e.MarshalVT()
 	if err != nil {
 		return err

@@ -65,9 +65,8 @@ type Config struct {
 	// the election calls it, if that voter was without a leader for LeaderTimeout or more. It must not block. It may be
 	// nil.
 	ObserveLeaderless func(shard int, lasted time.Duration)
-	// HasRecords reports whether this node has made sure that a shard has the database's early records. The log is
-	// restored from the database after a recovery. It must not block. Nil means that there is no database.
-	HasRecords func(shard int) bool
+	// HasDatabase means that the region has a database, from which the log is restored after a recovery.
+	HasDatabase bool
 	// IsBacklogFull reports whether a shard must refuse new messages because too many wait to be written to the
 	// database. It must not block. Nil means never.
 	IsBacklogFull func(shard int) bool
@@ -104,6 +103,9 @@ type Config struct {
 	// SharedVersion returns the highest version of entries that all voters can read; nil means the version of this
 	// binary.
 	SharedVersion func() uint32
+	// CheckConversion is called by a leader before it converts a shard to state.MinVersion. If it returns an error, the
+	// shard stays as it is, and this voter doesn't lead it. It may be nil.
+	CheckConversion func() error
 
 	// FS and RaftFS replace the operating system's file system for Pebble and raft-wal, for tests.
 	FS     vfs.FS

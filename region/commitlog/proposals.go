@@ -155,12 +155,8 @@ func (l *Leader) encodeEntry(requests []request) ([]byte, error) {
 		Version:    l.entryVersion(requests),
 		Now:        now.UnixMilli(),
 		Replicated: requests[0].replicated,
-	}
-	if e.Version >= state.VersionMeasurements {
-		e.ReceivedAt = now.Add(requests[0].receivedAt.Sub(now)).UnixMicro() // whatever the wall clock showed
-	}
-	if e.Version >= state.VersionTenures {
-		e.Tenure = l.tenure
+		ReceivedAt: now.Add(requests[0].receivedAt.Sub(now)).UnixMicro(), // whatever the wall clock showed
+		Tenure:     l.tenure,
 	}
 
 	if e.Replicated == nil {

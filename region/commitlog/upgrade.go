@@ -15,8 +15,35 @@ import (
 // A log that an older binary bootstrapped keeps its version until Upgrade, so that every voter can be rolled back to
 // that binary.
 func (s *Shard) version() uint32 {
-	highest := max(state.VersionFirstRelease, s.state.BootstrapVersion())
-	return max(s.state.Version(), min(s.sharedVersion(), highest))
+	return max(state.MinVersion, s.state.Version(), min(s.sharedVersion(), s.state.BootstrapVersion()))
+}
+
+// convert raises the state to state.MinVersion, if it is older. All earlier entries must have been applied. Every
+// voter applies those by the rules of their own versions, however many of them it has yet to replay.
+func (s *Shard) convert() error {
+	former := s.state.Version()
+	if former >= state.MinVersion {
+		return nil
+	}
+	if s.checkConversion != nil {
+		if err := s.checkConversion(); err != nil {
+			return err
+		}
+	}
+
+	now := s.stamps.Now()
+	e := &logpb.Entry{
+		Version:  state.MinVersion,
+		Now:      now.UnixMilli(),
+		Tenure:   s.state.NextTenure(now),
+		Commands: []*logpb.Command{{Upgrade: true}},
+	}
+	if err := s.applyOwn(e); err != nil {
+		return err
+	}
+
+	s.log.Info("converted the commit log: older releases can no longer read it", "from", former, "to", e.Version)
+	return nil
 }
 
 // entryVersion returns the version of the entry for some requests. The entry with an upgrade is the first of the newest

@@ -1,16 +1,21 @@
 package commitlog
 
 import (
+	"errors"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/event"
 )
 
 // openReading opens a log whose voters can read entries up to a version.
@@ -32,14 +37,9 @@ func TestVersionOutlastsRestart(t *testing.T) {
 	room(t, l)
 	require.NoError(t, l.Close())
 
-	l = openReading(t, dir, 1)
+	l = openReading(t, dir, state.MinVersion)
 	defer func() { require.NoError(t, l.Close()) }()
 	require.Equal(t, Format{InUse: state.Version, Possible: state.Version}, l.Shards()[0].Format())
-	leader, err := l.Shards()[0].Leader()
-	require.NoError(t, err)
-	r, err := leader.AppendSync(t.Context(), &logpb.Command{Measurements: &logpb.Measurements{By: "a"}})
-	require.NoError(t, err, "speed figures are kept from version 2 on")
-	require.Nil(t, r.Refusal)
 }
 
 // A voter knows the version in use after a crash, also while it cannot replay the log for lack of a majority.
@@ -60,43 +60,64 @@ func TestVersionOutlastsCrash(t *testing.T) {
 	require.NoError(t, s.Close())
 }
 
-// A log that the released program bootstrapped keeps the version that this program can read until it is upgraded. The
-// upgrade is permanent.
-func TestReleasedLogKeepsItsVersionUntilUpgraded(t *testing.T) {
+// writeAsRelease returns the directory of a log with a room, which a release of some entry version has bootstrapped.
+func writeAsRelease(t *testing.T, version uint32) (dir string, room event.Conv) {
+	t.Helper()
+	room = event.NewRoom()
+	members := []*logpb.Member{{User: "ann", Home: "us-east", Role: event.RoleOwner}}
+	create := &logpb.ConversationChange{Conv: room[:], By: "ann", Kind: event.ConvRoom, Members: members}
+	bootstrap := &logpb.Bootstrap{Origin: event.NewOrigin("us-east", time.Now()), Shards: 1, Version: version}
+
+	// A voter that is unfit to lead writes no bootstrap of its own.
+	dir = t.TempDir()
+	l, err := Open(t.Context(), Config{
+		Region:       "us-east",
+		Dir:          dir,
+		Shards:       1,
+		SegmentBytes: segmentBytes,
+		Logger:       discard,
+		CheckFitness: func() error { return errors.New("it stands in for a release") },
+	})
+	require.NoError(t, err)
+	s := l.Shards()[0]
+	require.Eventually(t, func() bool { return s.raft.State() == raft.Leader }, time.Minute, time.Millisecond)
+
+	now := time.Now().UnixMilli()
+	require.NoError(t, s.applyOwn(&logpb.Entry{Version: version, Now: now, Bootstrap: bootstrap}))
+	require.NoError(t, s.applyOwn(&logpb.Entry{
+		Version: version, Now: now, Commands: []*logpb.Command{{CreateConversation: create}},
+	}))
+	require.NoError(t, l.Close())
+	return dir, room
+}
+
+// A log that a release has bootstrapped uses the previous release's version until it is upgraded, even if it was older.
+// The upgrade is permanent.
+func TestReleasedLogUsesMinVersionUntilUpgraded(t *testing.T) {
 	t.Parallel()
-	for name, c := range map[string]struct{ bootstrapped, inUse uint32 }{
-		"version 2":                {0, 2}, // that program names no version in the bootstrap
-		"version 3":                {3, 3},
-		"version 2, upgraded to 3": {0, 3},
-	} {
-		t.Run(name, func(t *testing.T) {
+	for _, version := range []uint32{2, state.MinVersion - 1, state.MinVersion} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
 			t.Parallel()
-			testUpgradeFrom(t, c.bootstrapped, c.inUse)
+			testUpgradeFrom(t, version)
 		})
 	}
 }
 
-func testUpgradeFrom(t *testing.T, bootstrapped, inUse uint32) {
-	dir := t.TempDir()
-	l := openReading(t, dir, state.VersionFirstRelease)
+func testUpgradeFrom(t *testing.T, version uint32) {
+	dir, released := writeAsRelease(t, version)
+	l := openReading(t, dir, state.MinVersion)
 	s := l.Shards()[0]
-	meta, err := s.state.Meta()
-	require.NoError(t, err)
-	bootstrap := meta.GetBootstrap()
-	bootstrap.Version = bootstrapped
-	data, err := (&logpb.Entry{Version: inUse, Now: s.now().UnixMilli(), Bootstrap: bootstrap}).MarshalVT()
-	require.NoError(t, err)
-	require.NoError(t, s.raft.Apply(data, 0).Error())
+	require.EqualValues(t, state.MinVersion, s.state.Version(), "before the leader has answered anything")
 	leader, err := s.Leader()
 	require.NoError(t, err)
+	require.NoError(t, leader.CheckMember(released, "ann"))
 	require.ErrorIs(t, leader.Upgrade(t.Context()), ErrUnavailable, "a voter does not read more yet")
 	require.NoError(t, l.Close())
 
 	l = open(t, dir, 1)
 	room(t, l)
 	s = l.Shards()[0]
-	require.Equal(t, Format{InUse: inUse, Possible: state.Version}, s.Format())
-	require.Equal(t, inUse, s.state.Version())
+	require.Equal(t, Format{InUse: state.MinVersion, Possible: state.Version}, s.Format())
 	leader, err = s.Leader()
 	require.NoError(t, err)
 	leader.invalidate()
@@ -104,39 +125,40 @@ func testUpgradeFrom(t *testing.T, bootstrapped, inUse uint32) {
 	leader, err = s.WaitLeadership(t.Context())
 	require.NoError(t, err)
 	room(t, l)
-	require.Equal(t, inUse, s.state.Version(), "an upgrade that was refused has no effect")
+	require.EqualValues(t, state.MinVersion, s.state.Version(), "an upgrade that was refused has no effect")
 	require.NoError(t, leader.Upgrade(t.Context()))
 	require.NoError(t, l.Close())
 
-	l = openReading(t, dir, state.VersionFirstRelease)
+	l = openReading(t, dir, state.MinVersion)
 	defer func() { require.NoError(t, l.Close()) }()
 	require.Equal(t, Format{InUse: state.Version, Possible: state.Version}, l.Shards()[0].Format())
 }
 
-// Before a region's upgrade is finalized, read marks of several users are written one by one.
-func TestMarksOfSeveralUsersBeforeUpgrade(t *testing.T) {
+func TestOldLogHasNoLeaderUntilItMayBeConverted(t *testing.T) {
 	t.Parallel()
-	l := openReading(t, t.TempDir(), state.VersionFirstRelease)
-	defer func() { require.NoError(t, l.Close()) }()
-	id := room(t, l)
-	shard := shardOf(t, l, id)
-	upto := []*logpb.Pos{{Origin: origin(t, shard), Seq: 2}}
-	require.NoError(t, shard.Append(t.Context(), say(id, "ann", "key", "hello"), func(state.Result, error) {}))
-	answered := make(chan state.Result, 1)
-	err := shard.Append(t.Context(), &logpb.Command{ReadMarks: []*logpb.ReadMark{
-		{Conv: id[:], User: "ann", Upto: upto}, {Conv: id[:], User: "ben", Upto: upto}, {Conv: id[:], User: "eve", Upto: upto},
-	}}, func(r state.Result, err error) {
-		if err != nil {
-			t.Error(err)
-		}
-		answered <- r
+	dir, _ := writeAsRelease(t, state.MinVersion-1)
+	verdicts := make(chan error)
+	l, err := Open(t.Context(), Config{
+		Region:          "us-east",
+		Dir:             dir,
+		Shards:          1,
+		SegmentBytes:    segmentBytes,
+		Logger:          discard,
+		CheckConversion: func() error { return <-verdicts },
 	})
 	require.NoError(t, err)
-	require.Nil(t, (<-answered).Refusal, "that eve is not in the room concerns nobody else")
-	for _, user := range []string{"ann", "ben"} {
-		read, err := shard.ReadUpTo(id, user)
-		require.NoError(t, err)
-		require.Equal(t, uint64(2), read.Get(upto[0].GetOrigin()), user)
+	defer func() { require.NoError(t, l.Close()) }()
+	defer close(verdicts)
+	s := l.Shards()[0]
+
+	for range 2 { // the second check begins after the first has had its effect
+		verdicts <- errors.New("an older node is running")
 	}
-	require.Equal(t, uint32(state.VersionFirstRelease), l.Shards()[0].Format().InUse)
+	_, err = s.Leader()
+	require.ErrorAs(t, err, new(*NotLeader))
+	require.EqualValues(t, state.MinVersion-1, s.state.Version())
+
+	verdicts <- nil
+	require.NoError(t, l.WaitLeadership(t.Context()))
+	require.EqualValues(t, state.MinVersion, s.state.Version())
 }

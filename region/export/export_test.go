@@ -20,7 +20,6 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -34,13 +33,7 @@ type testRegion struct {
 
 func newTestRegion(t testing.TB) *testRegion {
 	t.Helper()
-	return newTestRegionOf(t, func() uint32 { return state.Version })
-}
-
-// newTestRegionOf returns a region whose log may write entries up to a version.
-func newTestRegionOf(t testing.TB, version func() uint32) *testRegion {
-	t.Helper()
-	l := regiontest.OpenLog(t, commitlog.Config{Shards: 2, SharedVersion: version})
+	l := regiontest.OpenLog(t, commitlog.Config{Shards: 2})
 	r := &testRegion{t: t, log: l, Region: region.New("aa", l.Set, nil)}
 	r.restart()
 	t.Cleanup(func() { r.Exporter.Close() })
@@ -245,30 +238,6 @@ func (b *inbox) expectErased(conv event.Conv, want []string) {
 		}
 	}
 	b.expect(conv, want...)
-}
-
-// The log stores positions only after an upgrade is finalized.
-func TestTargetGetsTheEventsFromBeforeItsPositionIsStored(t *testing.T) {
-	var version atomic.Uint32
-	version.Store(2)
-	r, received := newTestRegionOf(t, version.Load), newInbox(t)
-	r.SetTargets([]Target{received.webhook("one", func(int) bool { return false })})
-	for shard := range r.Shards() {
-		require.Eventually(t, func() bool {
-			all := r.Backlogs(t.Context(), shard)
-			return len(all) == 1 && all[0].Err != nil && !all[0].isUnknown
-		}, time.Minute, time.Millisecond)
-	}
-	room, joined := r.room()
-	r.say(room, "one")
-	require.Equal(t, uint64(2), r.Backlogs(t.Context(), room.Shard(2))[0].Rows)
-	version.Store(state.Version)
-	for _, shard := range r.log.Shards() {
-		leader, err := shard.Leader()
-		require.NoError(t, err)
-		require.NoError(t, leader.Upgrade(t.Context()))
-	}
-	received.expect(room, joined, "message one")
 }
 
 // A target that was away for longer than the log keeps its rows gets the events from the conversations.

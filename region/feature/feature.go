@@ -3,8 +3,6 @@ package feature
 import (
 	"errors"
 	"fmt"
-
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // Scope says which regions must have finalized a feature's entry version.
@@ -16,16 +14,18 @@ const (
 	// AllRegions also needs the version in the other regions, as far as this node knows. A region that has never
 	// reported its version counts as upgraded, because the others must work without it.
 	AllRegions
-	// AllRegionsConfirmed needs every shard of every region to report the version now, so an unreachable region blocks
-	// the feature. It is for steps that can't be undone.
-	AllRegionsConfirmed
 )
 
 // Feature is something that needs an entry version. All features are declared in table.go.
 type Feature struct {
-	name  string // completes "You can't use"
+	name  string
 	since uint32
 	scope Scope
+}
+
+// New returns a feature that needs an entry version. Its name completes "You can't use".
+func New(name string, since uint32, scope Scope) Feature {
+	return Feature{name: name, since: since, scope: scope}
 }
 
 // String returns the feature's name for people.
@@ -36,12 +36,6 @@ func (f Feature) Scope() Scope { return f.scope }
 
 // IsIn reports whether an entry version has the feature. It says nothing about other shards or regions.
 func (f Feature) IsIn(version uint32) bool { return version >= f.since }
-
-// WithSettings returns a feature that also needs the room settings with these texts.
-func (f Feature) WithSettings(texts ...string) Feature {
-	f.since = max(f.since, state.SettingsVersion(texts...))
-	return f
-}
 
 // MissingIn returns the *Error for a region that lacks the feature.
 func (f Feature) MissingIn(region string) error { return &Error{Feature: f, Region: region} }

@@ -18,8 +18,8 @@ import (
 // A description has a checksum for each chunk of its file, and ends with a checksum of itself. With one checksum for
 // all content, damage would only show after it was served, and never in a download that resumes with a range.
 //
-// Each region computes the checksums of what it stores, and verifies what it sends. Earlier versions ignore both
-// fields, and drop them when they change a description. The file is then read as if an earlier version had stored it.
+// Each region computes the checksums of what it stores, and verifies what it sends. A description that an earlier
+// version has written has neither field.
 
 // checksums has the big-endian CRC-32C of each chunkBytes of a file's plaintext.
 type checksums []byte

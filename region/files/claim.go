@@ -30,8 +30,8 @@ import (
 // installation while the bucket's owner is down. So the earlier claim stays, and the takeover lasts only until that
 // claim is renewed.
 //
-// Claims aren't part of the marker, which may be encrypted with another installation's key, and which earlier versions
-// rewrite. Each log writes only its own claim, so the bucket needs no conditional writes.
+// Claims aren't part of the marker, which may be encrypted with another installation's key. Each log writes only its
+// own claim, so the bucket needs no conditional writes.
 
 const (
 	// renewInterval is how often the leader of shard 0 renews the claim.

@@ -201,8 +201,8 @@ func (f *Files) fetch(ctx context.Context, x *findings) (event.File, error) {
 }
 
 // putContent writes the content of a file, and returns its checksums. A failure of the region that sends the content
-// isn't reported as a failure of the bucket. If its checksums are known already, other content is rejected: an earlier
-// version sends files without verifying them.
+// isn't reported as a failure of the bucket. If its checksums are known already, other content is rejected: the sender
+// may have no checksums of its own.
 func (f *Files) putContent(
 	ctx context.Context, name string, content io.Reader, size int64, known checksums,
 ) (checksums, error) {

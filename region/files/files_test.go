@@ -163,15 +163,6 @@ func TestUploadContinuesOnAnotherNode(t *testing.T) {
 	})
 }
 
-func TestUploadsWaitForTheUpgrade(t *testing.T) {
-	log := regiontest.OpenLog(t, commitlog.Config{Region: "us-east", SharedVersion: func() uint32 { return 2 }})
-	f := newFiles(t, NewFolder(t.TempDir(), 0), nil)
-	f.region.Store(region.New("us-east", log.Set, nil))
-	_, err := f.UploadsTo("us-east").Create(t.Context(), "ann", event.File{Name: "a", Size: 5})
-	require.ErrorIs(t, err, ErrRefused)
-	require.ErrorContains(t, err, "You can't use file attachments until the server's upgrade is finalized in us-east.")
-}
-
 // Files that no message has, and unfinished uploads, are removed after a day.
 func TestUnsentFilesAreRemovedAfterADay(t *testing.T) {
 	buckets(t, func(t *testing.T, b Bucket) {

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -93,7 +92,7 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 	isStored := x.holdings[f.cfg.Region].GetIsKept() || f.keepsDamaged(ctx, x.id)
 	isSurplus := isStored && len(keepers) > 0 && !slices.Contains(keepers, f.cfg.Region)
 	// A region that does not answer may know of a message that makes this region a keeper.
-	mayDrop := isSurplus && len(x.failures) == 0 && !slices.ContainsFunc(keepers, x.isUnsupported) && f.canHandOver(ctx)
+	mayDrop := isSurplus && len(x.failures) == 0 && !slices.ContainsFunc(keepers, x.isUnsupported)
 	isDone = len(x.failures) == 0 || (x.isUsed() && !isSurplus)
 
 	for _, name := range keepers {
@@ -113,12 +112,6 @@ func (f *Files) settle(ctx context.Context, x *findings) (isDone bool, err error
 
 	err = f.giveUp(ctx, x, keepers)
 	return err == nil, err
-}
-
-// canHandOver reports whether all regions would find a file that the region in its ID no longer has.
-func (f *Files) canHandOver(ctx context.Context) bool {
-	r := f.region.Load()
-	return r.Peers.Check(ctx, r.Shards()[0], feature.FileHandover) == nil
 }
 
 // removeEverywhere removes a deleted file here, and tells its other holders, which may not have the message. The

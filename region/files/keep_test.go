@@ -103,10 +103,10 @@ func TestRegionsThatDisagreeBothKeepTheFile(t *testing.T) {
 	w.requireKept(file, us, eu)
 }
 
-// earlierVersion is the connection to a region that knows neither Locate nor Settle.
-type earlierVersion struct{ grpc.ClientConnInterface }
+// withoutFiles is the connection to a region without file storage.
+type withoutFiles struct{ grpc.ClientConnInterface }
 
-func (earlierVersion) Invoke(context.Context, string, any, any, ...grpc.CallOption) error {
+func (withoutFiles) Invoke(context.Context, string, any, any, ...grpc.CallOption) error {
 	return shard.ErrUnsupported
 }
 
@@ -115,7 +115,7 @@ func TestFileStaysWhileItsNewHomeCannotKeepIt(t *testing.T) {
 	file := w.sites[us].upload([]byte("hello"))
 	w.room(us).send(file)
 	w.setHomes(eu, "", us)
-	w.sites[us].cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return earlierVersion{}, nil }
+	w.sites[us].cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return withoutFiles{}, nil }
 	require.NoError(t, w.sweepers[us].step(t.Context()))
 	w.requireKept(file, us)
 	d, err := w.sites[us].Depending(t.Context(), us, false)
@@ -185,10 +185,7 @@ func TestRegionThatLostEverythingGetsItsFilesBackFromCaches(t *testing.T) {
 	w.work()
 	w.work() // eu remembers that the file is settled
 
-	restored := w.start(us, newFolder(t))
-	missing, err := filespb.NewFilesClient(restored.conn).Missing(t.Context(), &filespb.FileList{Ids: []string{file.ID}})
-	require.NoError(t, err)
-	require.Empty(t, missing.GetIds(), "an earlier version would remove its copy")
+	w.start(us, newFolder(t))
 	w.sites[eu].cfg.CopyBytes = 1
 	require.NoError(t, w.sites[eu].Clean(t.Context()))
 	require.Equal(t, []string{eu}, w.holders(copyDir, file), "the last copy is not evicted")
@@ -339,7 +336,6 @@ func TestUploadDoesNotCrossTheBorderOfAZone(t *testing.T) {
 	}
 }
 
-// Earlier versions cache whatever they read, and don't set is_used.
 func TestPinnedFileGoesOnlyToRegionsThatKnowItsRoom(t *testing.T) {
 	w := newWorld(t)
 	open, pinned := w.sites[us].upload([]byte("a")), w.sites[us].upload([]byte("b"))
@@ -360,19 +356,6 @@ func TestPinnedFileGoesOnlyToRegionsThatKnowItsRoom(t *testing.T) {
 	w.setHomes(ap, "") // after she has left the room
 	_, err := w.sites[ap].Uploaded(t.Context(), pinned.ID, "ann")
 	require.ErrorIs(t, err, ErrNotFound, "she could send it to any conversation")
-}
-
-// Earlier versions ask before each download of a cached copy whose message they lack.
-func TestDeletionsAreReportedWhileTheStoreIsAway(t *testing.T) {
-	t.Parallel()
-	s := startSite(t, us, newFolder(t))
-	kept, deleted := s.sent([]byte("a")), s.upload([]byte("b"))
-	s.execute(s.send(deleted))
-	s.store.stop()
-	q := &filespb.FileList{Ids: []string{kept.ID, deleted.ID}, OnlyDeleted: true}
-	missing, err := filespb.NewFilesClient(s.conn).Missing(t.Context(), q)
-	require.NoError(t, err)
-	require.Equal(t, []string{deleted.ID}, missing.GetIds())
 }
 
 func TestRequestsOfOtherRegionsNameOnlyFiles(t *testing.T) {

@@ -33,7 +33,7 @@ const (
 
 // survey is how the regions have answered a Locate request.
 type survey struct {
-	// replies is by region. Regions without file storage, and regions running an earlier version, are in neither map.
+	// replies is by region. Regions without file storage are in neither map.
 	replies map[string]*filespb.LocateReply
 	// failures has the regions that did not answer, or could not read their bucket.
 	failures map[string]error
@@ -49,7 +49,7 @@ func (s survey) failure(except string) error {
 	return nil
 }
 
-// isUnsupported reports whether a region has no file storage or runs an earlier version, or was not asked.
+// isUnsupported reports whether a region has no file storage, or was not asked.
 func (s survey) isUnsupported(name string) bool {
 	return s.replies[name] == nil && s.failures[name] == nil
 }
@@ -117,8 +117,8 @@ func (x *findings) owner() (user string) {
 	return user
 }
 
-// isKeptOutside reports whether a region other than name keeps the file. Earlier versions keep the files whose IDs name
-// their region.
+// isKeptOutside reports whether a region other than name keeps the file. The region in its ID may still have it
+// while its file storage is turned off.
 func (x *findings) isKeptOutside(name string, linked []string) bool {
 	for other, h := range x.holdings {
 		if other != name && h.GetIsKept() {
@@ -231,7 +231,7 @@ func (s survey) merge(ids []string) []*findings {
 
 	type message struct {
 		conv event.Conv
-		id   string // empty if the leader of the shard runs an earlier version
+		id   string
 	}
 	isDeleted := make(map[message]bool)
 	for name, reply := range s.replies {
@@ -243,7 +243,7 @@ func (s survey) merge(ids []string) []*findings {
 		for _, u := range reply.GetUses() {
 			if x := byID[u.GetId()]; x != nil && u.GetDeleted() {
 				x.deleted[convOf(u)] = true
-				isDeleted[message{convOf(u), u.GetMessage()}] = u.GetMessage() != ""
+				isDeleted[message{convOf(u), u.GetMessage()}] = true
 			}
 		}
 	}

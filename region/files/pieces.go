@@ -20,7 +20,7 @@ import (
 // pieces may overlap.
 
 // pieceName returns the name of an encrypted piece with some bytes from an offset on. Only a piece that could be longer
-// has its length in its name. Nodes of earlier versions ignore such pieces, and ask the client for that range again.
+// has its length in its name.
 func pieceName(d description, offset, bytes int64) string {
 	name := fmt.Sprintf("%s%s/"+pieceFormat, uploadDir, d.ID, offset)
 	if bytes < min(PieceBytes, d.Size-offset) {
@@ -156,7 +156,7 @@ func (r *pieceReader) openNext() error {
 	r.current = r.pieces[0]
 	object, err := r.vault.open(r.ctx, r.current.Name, r.current.Bytes)
 	switch {
-	case errors.Is(err, fs.ErrNotExist), errors.As(err, new(sizeError)): // a node of an earlier version has replaced it
+	case errors.Is(err, fs.ErrNotExist), errors.As(err, new(sizeError)): // another request has replaced it
 		return errPiecesChanged
 	case err != nil:
 		return err

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"google.golang.org/grpc"
 
@@ -43,7 +42,7 @@ func remoteError(home string, err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, shard.ErrUnsupported):
-		return refusalf("region %s does not support file uploads yet", home)
+		return refusalf("region %s has no file storage", home)
 	case !errors.As(err, &refusal):
 		return errors.Join(shard.ErrUnavailable, err)
 	case refusal.Code == state.NotFound:
@@ -162,37 +161,6 @@ func (s *service) Used(ctx context.Context, q *filespb.UsedRequest) (*filespb.Us
 	}
 	return &filespb.UsedReply{Used: err == nil}, toStatus(err)
 }
-
-// Missing implements the gRPC service. Earlier versions remove their copies of the files that it returns, so it returns
-// only deleted files, not files that this region has lost or handed over.
-func (s *service) Missing(ctx context.Context, q *filespb.FileList) (*filespb.FileList, error) {
-	if err := checkIDs(q.GetIds(), maxMissing); err != nil {
-		return nil, toStatus(err)
-	}
-
-	missing := &filespb.FileList{}
-	for some := range slices.Chunk(q.GetIds(), maxLocated) {
-		names := s.files.regions()
-		if q.GetOnlyDeleted() { // a download waits for the answer
-			names = names[:1]
-		}
-		found := s.files.ask(ctx, names, &filespb.LocateRequest{Ids: some, OnlyUses: q.GetOnlyDeleted()})
-		if err := found.failures[s.files.cfg.Region]; err != nil {
-			return nil, toStatus(err)
-		}
-
-		for _, x := range found.merge(some) {
-			if x.isDeleted() {
-				missing.Ids = append(missing.Ids, x.id)
-			}
-		}
-	}
-
-	return missing, nil
-}
-
-// maxMissing is how many files earlier versions name in a Missing request.
-const maxMissing = 500
 
 // checkIDs refuses too many IDs, and invalid ones, which could be paths.
 func checkIDs(ids []string, limit int) error {

@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 const (
@@ -98,9 +97,6 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	if file.Size > l.cfg.MaxBytes {
 		return Upload{}, refusalf("%s", tooLarge(l.cfg.MaxBytes))
 	}
-	if err := l.checkAvailable(ctx, user); err != nil {
-		return Upload{}, err
-	}
 
 	stated := parseType(file.Type)
 	file = event.File{ID: l.cfg.Region + "." + newSuffix(), Name: cleanName(file.Name), Type: stated, Size: file.Size}
@@ -116,21 +112,6 @@ func (l localUploads) Create(ctx context.Context, user string, file event.File) 
 	}
 
 	return Upload{File: file}, nil
-}
-
-// checkAvailable refuses an upload while messages with files are refused. The conversation is not known yet, so the
-// shard of the user stands for all: their versions change together.
-func (l localUploads) checkAvailable(ctx context.Context, user string) error {
-	r := l.region.Load()
-	if r == nil {
-		return nil
-	}
-
-	err := r.Peers.Check(ctx, r.UserShard(user), feature.Files)
-	if missing, ok := errors.AsType[*feature.Error](err); ok {
-		return refusalf("%s", sentence.FilesNeedUpgrade(missing.Region))
-	}
-	return nil // a log without a leader does not prevent uploads
 }
 
 // cleanName returns the name of a file without its path and without control characters, and shortens it.

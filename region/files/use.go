@@ -90,7 +90,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 }
 
 // checkUnpinned returns ErrNotFound for a kept file that only pinned rooms have. A region that does not know their
-// messages cannot respect their zones, and an earlier version would cache the file.
+// messages cannot respect their zones.
 func (f *Files) checkUnpinned(ctx context.Context, d description) error {
 	isOpen := func(conv event.Conv) bool { return !conv.IsPinned() }
 	if slices.ContainsFunc(d.Convs, isOpen) {

@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -61,14 +60,10 @@ func (h *History) completePage(ctx context.Context, c *state.View, page Page) (_
 	return page, err
 }
 
-// checkDumps returns an error while any region may still restore the content of some events from a dump. Before entry
-// version 9, nothing waits for that, because released regions can't say that a loss was accepted.
+// checkDumps returns an error while any region may still restore the content of some events from a dump.
 func (h *History) checkDumps(ctx context.Context, conv event.Conv, missing []event.ID) error {
 	if len(missing) == 0 {
 		return nil
-	}
-	if mustWait, err := h.peers.Has(ctx, h.shards.Of(conv), feature.Backfill); err != nil || !mustWait {
-		return err
 	}
 
 	// Operators accept the loss for a whole conversation, so one event tells.

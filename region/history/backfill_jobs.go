@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -106,7 +105,7 @@ func (h *History) Sweep(number int) {
 type Backfills struct {
 	Conversations int   // that are known to lack their older history
 	IsSweeping    bool  // a sweep may find more
-	FillsAll      bool  // otherwise, the entry version allows only requested backfills
+	IsKnown       bool  // this node leads the shard, and could read it
 	Err           error // why one of them is waiting
 }
 
@@ -127,8 +126,8 @@ func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 
 	err := b.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
 		b.addChanged(l)
-		s.FillsAll = b.fillsAll(l)
-		s.IsSweeping = s.FillsAll && (b.missed.Load() > 0 || !b.isDatabaseReady())
+		s.IsKnown = true
+		s.IsSweeping = b.missed.Load() > 0 || !b.isDatabaseReady()
 		s.Conversations = b.queue.lenOf(inBackground)
 
 		convs, err := l.PendingBackfills(maxQueuedBackfills)
@@ -141,14 +140,6 @@ func (h *History) Backfills(ctx context.Context, number int) (s Backfills) {
 
 	s.Err = cmp.Or(b.queue.errOf(requested), b.queue.errOf(inBackground))
 	return s
-}
-
-// fillsAll reports whether the region backfills all its replicas, and not only the requested ones.
-func (b *backfiller) fillsAll(l commitlog.LeaderView) bool {
-	if b.h.database != nil {
-		return feature.DatabaseBackfill.IsIn(l.Version())
-	}
-	return feature.Backfill.IsIn(l.Version())
 }
 
 func (b *backfiller) isDatabaseReady() bool {
@@ -164,10 +155,6 @@ func (b *backfiller) add(conv event.Conv, historyRegion string) {
 
 // addChanged queues the partial replicas that have changed since its last call.
 func (b *backfiller) addChanged(l commitlog.LeaderView) {
-	if !b.fillsAll(l) {
-		return
-	}
-
 	b.taking.Lock()
 	defer b.taking.Unlock()
 	changed, wasFull := l.PartialReplicas().Take()
@@ -215,13 +202,8 @@ func (b *backfiller) poll(ctx context.Context) error {
 
 // sweepIfDue also returns an error while a backfill in the background is failing.
 func (b *backfiller) sweepIfDue(ctx context.Context) error {
-	var fillsAll bool
-	err := b.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
-		fillsAll = b.fillsAll(l)
+	if !b.isDatabaseReady() {
 		return nil
-	})
-	if err != nil || !fillsAll || !b.isDatabaseReady() {
-		return err
 	}
 
 	if missed := b.missed.Load(); missed > 0 || time.Since(b.sweptAt) >= sweepInterval {

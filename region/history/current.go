@@ -6,33 +6,14 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // A page of entries is read like any other. Each region that it passes through then adds the changes that it has,
 // because a message below a history start can be edited, deleted or reacted to above it.
 
-// HasCurrentState reports whether all regions that serve a conversation's pages support Query.Select.
-func (h *History) HasCurrentState(ctx context.Context, conv event.Conv) (bool, error) {
-	sh := h.shards.Of(conv)
-	if canPage, err := h.peers.Has(ctx, sh, feature.MessagePages); err != nil || !canPage {
-		return false, err
-	}
-	if h.peers.CheckOthers(feature.RemotePages) == nil {
-		return true, nil
-	}
-
-	c, err := sh.Conversation(ctx, conv)
-	return c != nil && len(c.HistoryStart) == 0, err
-}
-
 // LastMessage returns a conversation's state.View.LastMessage from whichever region has it. It returns nil if there is
-// none, or without HasCurrentState.
+// none.
 func (h *History) LastMessage(ctx context.Context, conv event.Conv, member string) (*event.Event, error) {
-	if isSupported, err := h.HasCurrentState(ctx, conv); err != nil || !isSupported {
-		return nil, err
-	}
-
 	// Read a few messages, because the history region may not know yet that the latest is deleted.
 	page, err := h.Read(ctx, conv, Query{Select: state.RoomMessages, Limit: 3, Bytes: event.MaxText, Member: member})
 	if err != nil {

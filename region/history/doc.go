@@ -23,8 +23,7 @@
 //   - A backfill records an event as lost only after all regions and the database have confirmed that they lack it.
 //     That includes the regions that are missing from links, until an operator removes them. The same goes for
 //     content, which a region without a database can never fill in.
-//   - From entry version 9 on, every current replica is backfilled. That pauses before a voter's disk gets low, and
-//     gives way to live messages.
+//   - Every current replica is backfilled. That pauses before a voter's disk gets low, and gives way to live messages.
 //   - While its history region fails, a backfill reads from any other replica that is current and complete.
 //   - Backfills take turns a page at a time. A backfill isn't delayed by failing backfills or by other history regions,
 //     unless maxQueuedBackfills from the same region are failing.

@@ -20,7 +20,7 @@ import (
 
 // Remote reads history from another region.
 type Remote interface {
-	// Page asks a region for the result of its History.Answer. A region of an earlier version never cuts a page.
+	// Page asks a region for the result of its History.Answer.
 	// A page ForBackfill gives way to live messages, so it may be smaller than requested.
 	Page(ctx context.Context, region string, conv event.Conv, q Request) (Page, error)
 	// Search asks a region to search the conversations q.Convs.

@@ -111,7 +111,7 @@ func (p pager) latestMessages(
 		for _, e := range page.Events {
 			i := slices.Index(q.Messages, e.ID())
 			if i < 0 {
-				continue // an earlier version returns other events
+				continue
 			}
 			found[e.ID()] = e
 			if page.More {

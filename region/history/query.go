@@ -22,7 +22,7 @@ type Query struct {
 	Thread       event.ID // selects only the events of the thread to which this event belongs
 	CountReplies bool     // sets Page.Replies and Page.Threads
 
-	// Select pages by entries, and sets Page.Changes. It needs HasCurrentState.
+	// Select pages by entries, and sets Page.Changes.
 	Select state.Selection
 	// ReactionsTo makes a backward query with Select return the standing reactions to an event instead.
 	ReactionsTo event.ID
@@ -83,7 +83,7 @@ type Page struct {
 	Skipped []event.ID
 	// IsFromReplica means that the region considers its replica current, and that its heads cover Query.Upto.
 	IsFromReplica bool
-	// HasWholeHistory means that the region has no history start. Releases up to 1.2.0 don't say.
+	// HasWholeHistory means that the region has no history start.
 	HasWholeHistory bool
 	// AwaitsDump means that a page ForBackfill lacks content that an operator may still restore from a dump.
 	AwaitsDump bool

@@ -89,7 +89,7 @@ type reactionScan struct {
 }
 
 // ReactionTotals counts the reactions to a message for a user, whose membership the caller must check. It returns nil
-// if they are encrypted or too many. It needs HasCurrentState, and fails like Read.
+// if they are encrypted or too many. It fails like Read.
 func (h *History) ReactionTotals(ctx context.Context, conv event.Conv, message event.ID, user string) (*Totals, error) {
 	if conv.IsEncrypted() {
 		return nil, nil

@@ -3,7 +3,6 @@ package history
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -39,9 +38,6 @@ func addThreads(ctx context.Context, sh shard.Shard, conv event.Conv, member str
 	}
 
 	views, err := sh.Threads(ctx, &logpb.ThreadsQuery{Conv: conv[:], User: member, Events: logpb.FromIDs(roots)})
-	if errors.Is(err, shard.ErrUnsupported) {
-		return page, nil // the leader runs an earlier version
-	}
 	if err != nil {
 		return Page{}, err
 	}

@@ -57,15 +57,10 @@ func (h homeOfAnn) moveWith(to string, meanwhile func(homeOfAnn)) error {
 	})
 }
 
-// addStandby gives ann the standby cc as 1.1.0 does, which also records that as a move.
+// addStandby gives ann the standby cc.
 func (h homeOfAnn) addStandby() {
-	for _, cmd := range []*logpb.Command{
-		{Moving: &logpb.Moving{User: "ann"}},
-		{MoveUser: &logpb.UserHome{User: "ann", Home: "aa", NextHome: "cc", Moves: 1}},
-		{Moving: &logpb.Moving{User: "ann", Over: true}},
-	} {
-		regiontest.Execute(h.t, h.shard, cmd)
-	}
+	withStandby := &logpb.UserHome{User: "ann", Home: "aa", NextHome: "cc", Moves: 1}
+	regiontest.Execute(h.t, h.shard, &logpb.Command{MoveUser: withStandby})
 }
 
 // requireSettledIn checks that ann's home is a region, and that she is not moving.
@@ -131,23 +126,5 @@ func TestCancellationFailsIfTheUserLeavesMeanwhile(t *testing.T) {
 	var refusal *state.Refusal
 	require.ErrorAs(t, h.moveWith("aa", func(h homeOfAnn) { h.move("bb") }), &refusal)
 	require.Equal(t, state.Conflict, refusal.Code)
-	h.requireSettledIn("bb")
-}
-
-// A user who is not recorded as moving would get the standby back as their next home, and their move would fail.
-func TestMoveStaysRecordedIfTheStandbyIsPreparedMeanwhile(t *testing.T) {
-	t.Parallel()
-	h := newHomeOfAnn(t)
-	h.addStandby()
-	require.NoError(t, h.Moves.MoveUser(t.Context(), "ann", "bb", func(s homes.Stage) {
-		if s == homes.Copying {
-			h.addStandby() // 1.1.0 takes the move for an interrupted attempt of its own, and repeats that
-		}
-		if s == homes.Moving {
-			isMoving, err := h.shard.IsMoving(t.Context(), "ann")
-			require.NoError(t, err)
-			require.True(t, isMoving)
-		}
-	}))
 	h.requireSettledIn("bb")
 }

@@ -42,8 +42,8 @@ func (h *Homes) RecordedHomes(ctx context.Context, users []string) []*logpb.User
 	return slices.DeleteFunc(found, func(u *logpb.UserHome) bool { return u.GetHome() == "" })
 }
 
-// AcceptHomes records the homes of users whose profiles have just arrived. sent is the other region's RecordedHomes,
-// which earlier versions don't send. A home that is missing or can't be recorded is left to LearnHomes.
+// AcceptHomes records the homes of users whose profiles have just arrived. sent is the other region's RecordedHomes.
+// A home that is missing or can't be recorded is left to LearnHomes.
 func (h *Homes) AcceptHomes(ctx context.Context, number int, users []string, sent []*logpb.UserHome) {
 	homes := make(map[string]string, len(sent))
 	for _, u := range sent {

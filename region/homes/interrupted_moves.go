@@ -10,7 +10,6 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -94,9 +93,7 @@ func (m *Moves) endMove(ctx context.Context, user string) (home string, err erro
 	return u.GetHome(), err
 }
 
-// recordMoveStart records in the log that a move has begun, so that EndInterrupted ends it if it is interrupted. Before
-// the region's upgrade is finalized the log cannot store this, and an interrupted move stays as it is until the next
-// attempt.
+// recordMoveStart records in the log that a move has begun, so that EndInterrupted ends it if it is interrupted.
 func (m *Moves) recordMoveStart(ctx context.Context, user string) error {
 	return m.recordMove(ctx, m.shards.OfUser(user), &logpb.Moving{User: user})
 }
@@ -107,11 +104,7 @@ func (m *Moves) recordMoveEnd(ctx context.Context, user string) error {
 }
 
 func (m *Moves) recordMove(ctx context.Context, sh shard.Shard, moving *logpb.Moving) error {
-	result, err := sh.AppendSync(ctx, &logpb.Command{Moving: moving})
-	if err == nil && result.Refusal != nil && result.Refusal.Code != state.Unsupported {
-		err = result.Refusal
-	}
-	if err != nil {
+	if _, err := sh.Execute(ctx, &logpb.Command{Moving: moving}); err != nil {
 		return fmt.Errorf("record the move of %s: %w", moving.GetUser(), err)
 	}
 	return nil

@@ -185,11 +185,6 @@ func (m *Moves) moveFrom(
 		if err := m.announceHome(ctx, u); err != nil {
 			return err
 		}
-		// Until the announcement, a leader that runs 1.1.0 or earlier may have taken the move for an interrupted
-		// attempt to add the standby, and recorded its end.
-		if err := m.recordMoveStart(ctx, user); err != nil {
-			return err
-		}
 
 		if err := m.waitProgress(ctx, []string{newHome}, u, report, MoveProgress.isComplete); err != nil {
 			return err
@@ -278,10 +273,7 @@ func (m *Moves) prepareMove(ctx context.Context, u *logpb.UserHome) error {
 			switch {
 			case err != nil:
 				return fmt.Errorf("prepare the move of %s: %w", u.GetUser(), err)
-			case result.Refusal == nil:
-			case result.Refusal.Code == state.Unsupported:
-				return nil // a voter runs a version without this command: the move itself creates the replicas
-			default:
+			case result.Refusal != nil:
 				return result.Refusal
 			}
 		}

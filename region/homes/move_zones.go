@@ -47,7 +47,7 @@ func (m *Moves) CheckMove(ctx context.Context, user, newHome string) error {
 	}
 	if room.Zone.Allows(newHome) {
 		return fmt.Errorf("%w: %s is in room %s of zone %s%s: "+
-			"finalize the upgrade of %s, and add that region and its storage to the zone",
+			"add %s and its storage to the zone",
 			ErrOutsideZone, user, room.ID, room.Zone.GetName(), others, newHome)
 	}
 	return fmt.Errorf("%w: %s is in room %s of zone %s (%s)%s: "+

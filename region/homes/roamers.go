@@ -2,21 +2,15 @@ package homes
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // Roamer returns what this region knows about where a user connects, and whether they are exempt.
 func (m *Moves) Roamer(ctx context.Context, user string) (*logpb.Roamer, error) {
 	found, err := m.shards.OfUser(user).Roamers(ctx, &logpb.RoamersQuery{User: user})
-	if errors.Is(err, shard.ErrUnsupported) { // the leader runs an earlier version, whose log has none of this
-		return &logpb.Roamer{User: user}, nil
-	}
 	if len(found) == 0 {
 		return nil, err
 	}
@@ -50,25 +44,13 @@ func (m *Moves) ExpireVisits(ctx context.Context, page []*logpb.Roamer, period t
 }
 
 // Follow is MoveUser for a verdict of FollowPolicy on a result of Roamer. The new home learns where the user has come
-// from, once all regions support that.
+// from.
 func (m *Moves) Follow(ctx context.Context, x *logpb.Roamer, v Verdict) error {
-	hasTrails, err := m.peers.Has(ctx, m.shards.OfUser(x.GetUser()), feature.Trails)
-	if err != nil {
-		return err
-	}
-
-	var trail *logpb.Trail
-	if hasTrails {
-		trail = trailAfter(x, v)
-	}
-	return m.move(ctx, x.GetUser(), v.To, trail, func(Stage) {})
+	return m.move(ctx, x.GetUser(), v.To, trailAfter(x, v), func(Stage) {})
 }
 
 // Exempt sets whether a user's home stays where it is instead of following them. Any region can do that.
 func (m *Moves) Exempt(ctx context.Context, user string, isExempt bool) error {
-	if err := m.peers.CheckOthers(feature.Roaming); err != nil {
-		return err
-	}
 	exemption := &logpb.HomeExemption{User: user, IsExempt: isExempt}
 	_, err := m.shards.OfUser(user).Execute(ctx, &logpb.Command{SetHomeExemption: exemption})
 	return err

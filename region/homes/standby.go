@@ -10,7 +10,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/querypb"
 )
@@ -146,10 +145,7 @@ func (s *Standby) addStandby(ctx context.Context, u *logpb.UserHome) error {
 
 // removeStandby removes the former standby of a user of this region.
 func (s *Standby) removeStandby(ctx context.Context, u *logpb.UserHome) error {
-	result, err := s.shards.OfUser(u.GetUser()).Execute(ctx, &logpb.Command{Moving: &logpb.Moving{User: u.GetUser()}})
-	if result.Refusal != nil && result.Refusal.Code == state.Unsupported {
-		return nil // the log does not record moves in progress yet, so the user may be moving
-	}
+	_, err := s.shards.OfUser(u.GetUser()).Execute(ctx, &logpb.Command{Moving: &logpb.Moving{User: u.GetUser()}})
 	if err != nil {
 		return err
 	}

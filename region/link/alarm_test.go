@@ -27,7 +27,7 @@ func TestOneAlarmTellsOfARegionWhoseClockIsAhead(t *testing.T) {
 				Conv: event.NewRoom(), Origin: region + ".1", Seq: 1, Stamp: event.Stamp{TS: now.Add(ahead).UnixMilli(), Epoch: uint16(i)},
 				From: "ann", Key: fmt.Sprint(i), Kind: event.KindMessage, Text: "hello",
 			}
-			require.NoError(t, r.check(t.Context(), []*logpb.ReplicationItem{{Event: logpb.FromEvent(e)}}))
+			require.NoError(t, r.check([]*logpb.ReplicationItem{{Event: logpb.FromEvent(e)}}))
 		}
 	}
 	alarms := func() int { return bytes.Count(lines.Bytes(), []byte("\n")) }

@@ -9,11 +9,12 @@
 //
 // # Guarantees
 //
+//   - A region below state.MinVersion is greeted, but neither read nor called: see versions.go.
 //   - An interrupted reader continues without losing or duplicating events.
 //   - The events of an origin are written in order. Missing earlier events are fetched first, or recorded as lost if no
 //     region has them.
-//   - From entry version 8 on, other conversations don't wait for a long fetch, unless the region has never read that
-//     log. Users' homes, notices and the position do wait: see read_ahead.go.
+//   - Other conversations don't wait for a long fetch, unless the region has never read that log. Users' homes,
+//     notices and the position do wait: see read_ahead.go.
 //   - A region that has lost its log gets back the events that other regions have.
 //   - If a log has lost rows that a reader has already read, the reader applies nothing from it until the log has a new
 //     origin (rollback.go). Meanwhile, that log's region counts as down.

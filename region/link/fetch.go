@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -66,7 +65,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 		q.LocalOnly = request.LocalOnly
 		request.Query = q
 		page, err := r.peer.page(ctx, m.conv, request)
-		if errors.Is(err, shard.ErrUnavailable) && r.askForLess(ctx, m, &request) {
+		if errors.Is(err, shard.ErrUnavailable) && r.askForLess(m, &request) {
 			page, err = r.peer.page(ctx, m.conv, request)
 		}
 		return r.region.History.FindMissingForLink(ctx, page, q), err
@@ -115,7 +114,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 			continue
 		}
 
-		if err := r.check(ctx, items); err != nil {
+		if err := r.check(items); err != nil {
 			return err
 		}
 		if err := m.write(items); err != nil {
@@ -130,7 +129,7 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 // reports whether there is such a request.
 //
 // A former replica takes trimmed events, because no client gets them live. Its database then looks for their content.
-func (r *reader) askForLess(ctx context.Context, m missing, request *history.Request) bool {
+func (r *reader) askForLess(m missing, request *history.Request) bool {
 	if m.isReconciling && !request.LocalOnly {
 		request.LocalOnly = true
 		return true
@@ -140,7 +139,7 @@ func (r *reader) askForLess(ctx context.Context, m missing, request *history.Req
 	}
 
 	request.Purpose = history.ForLinkWithoutContent
-	return r.region.Peers.Check(ctx, r.localShard(), feature.MissingContent) == nil
+	return true
 }
 
 // nameAndTopicFor returns an item with a room's current name and topic, if a page for a former replica has a change of

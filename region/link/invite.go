@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // Invite implements invitations.Remote.
@@ -29,12 +28,9 @@ func (l *Links) Invite(
 	defer cancel()
 
 	reply, err := p.client.Invite(ctx, &linkpb.InviteRequest{Change: x, Conv: conv[:]})
-	err = p.fromStatus(err)
 	switch {
-	case errors.Is(err, shard.ErrUnsupported) && x == nil:
-		return nil, nil // that version has no invitations
 	case err != nil:
-		return nil, err
+		return nil, p.fromStatus(err)
 	case reply.GetCode() != "":
 		return nil, state.DecodeRefusal(state.Code(reply.GetCode()), reply.GetMessage())
 	}

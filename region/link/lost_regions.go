@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -123,7 +122,7 @@ func (w *lostWatcher) run(ctx context.Context) {
 	readAt := make(map[string]time.Time) // when the shard of each region was last being read, or first looked at
 	for retry.Sleep(ctx, clock.UntilTick(lostInterval)) {
 		b, err := r.Shards()[w.shard].Bootstrap(ctx)
-		if err != nil || !feature.GapFilling.IsIn(b.GetInUse()) {
+		if err != nil {
 			continue
 		}
 

@@ -7,10 +7,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -56,31 +54,7 @@ func (l *Links) MoveProgress(
 		}
 		a.Complete[conv] = logpb.ToCursor(w.GetHeads())
 	}
-
-	if user != nil && !reply.GetFillsGaps() {
-		err = p.excludeGaps(ctx, a.Complete)
-	}
-	return a, err
-}
-
-// excludeGaps deletes the conversations with lost events from those that an earlier version reports as complete.
-func (p *peer) excludeGaps(ctx context.Context, complete map[event.Conv]event.Cursor) error {
-	for conv := range complete {
-		q := &linkpb.IntroduceRequest{Conv: conv[:]}
-		q.Region, q.Zones = p.ownRegion()
-
-		asking, cancel := progress.WithTimeout(ctx, pageTimeout)
-		snapshot, err := p.client.Introduce(asking, q)
-		cancel()
-		if err != nil && !conv.IsPinned() { // a region that has left a room's zone never gets an answer
-			return p.fromStatus(err)
-		}
-
-		if err != nil || len(snapshot.GetGaps()) > 0 {
-			delete(complete, conv)
-		}
-	}
-	return nil
+	return a, nil
 }
 
 // Arrived implements the gRPC service. It returns how far this region has processed a move.
@@ -106,13 +80,7 @@ func (s *Service) Arrived(ctx context.Context, q *linkpb.ArrivedRequest) (*linkp
 		HomeApplied: a.HomeApplied,
 		Backfilling: uint32(a.Backfilling),
 		Obstacle:    a.Obstacle,
-	}
-	if q.GetUserHome() != nil && len(a.Complete) > 0 {
-		// Earlier logs can't fill gaps while their link has a position.
-		reply.FillsGaps, err = s.region.Peers.Has(ctx, s.region.Shards()[0], feature.GapFilling)
-		if err != nil {
-			return nil, toStatus(err)
-		}
+		FillsGaps:   q.GetUserHome() != nil,
 	}
 
 	for conv, heads := range a.Complete {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"strings"
 	"time"
 
 	"google.golang.org/grpc/codes"
@@ -104,20 +103,13 @@ func (p *peer) readPage(ctx context.Context, conv event.Conv, q history.Request)
 	if err != nil {
 		return timedPage{}, p.fromStatus(err)
 	}
-	if request.GetThreadSeq() != 0 && reply.GetThreadSeq() == 0 {
-		return timedPage{}, fmt.Errorf("%w: %s runs an older version that does not support threads",
-			shard.ErrUnavailable, p.name)
-	}
-	if reply.GetSelect() != request.GetSelect() {
-		return timedPage{}, fmt.Errorf("%w: %s runs an older version that cannot page by messages",
-			shard.ErrUnavailable, p.name)
-	}
 
 	page := history.Page{
 		More:            reply.GetMore(),
 		IsCut:           reply.GetIsCut(),
 		IsFromReplica:   reply.GetIsFromReplica(),
 		HasWholeHistory: reply.GetHasWholeHistory(),
+		AwaitsDump:      reply.GetAwaitsDump(),
 		Thread:          event.ID{Origin: reply.GetThreadOrigin(), Seq: reply.GetThreadSeq()},
 		BeforeAt: event.Place{
 			Stamp:  logpb.ToStamp(reply.GetBeforeTs(), reply.GetBeforeN()),
@@ -131,19 +123,10 @@ func (p *peer) readPage(ctx context.Context, conv event.Conv, q history.Request)
 		}
 		page.Events = append(page.Events, e)
 	}
-	page.AwaitsDump = awaitsDump(reply, page)
 	page.Replies = history.RepliesTo(page.Events, reply.GetReplies())
 	page.Threads = reply.GetThreads()
 	page.Changes, err = state.DecodeChanges(reply.GetChanges())
 	return timedPage{page, time.Duration(reply.GetWorkMicros()) * time.Microsecond}, err
-}
-
-// awaitsDump returns Page.AwaitsDump. If a region doesn't say, any content that it lacks may still be in a dump.
-func awaitsDump(reply *linkpb.PageReply, page history.Page) bool {
-	if reply.AwaitsDump == nil {
-		return len(history.TrimmedIDs(page.Events)) > 0
-	}
-	return reply.GetAwaitsDump()
 }
 
 // Page implements the gRPC service.
@@ -155,16 +138,16 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	if err != nil {
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
+	if q.Purpose == nil { // the caller would misread the page
+		return nil, status.Error(codes.InvalidArgument, "purpose: missing, so the calling region is too old")
+	}
 
 	start := time.Now()
 	request := decodePageRequest(q)
 	if request.Purpose == history.ForPerson {
-		ctx = shard.WithReader(ctx, readerOf(q))
+		ctx = shard.WithReader(ctx, q.GetReader())
 	}
 	page, err := s.region.History.Answer(ctx, conv, request)
-	if err == nil && !q.GetAllowsTrimmed() {
-		page, err = s.withAllContent(ctx, page, request.Query)
-	}
 	if err != nil {
 		return nil, toStatus(err)
 	}
@@ -216,7 +199,7 @@ func decodePageRequest(q *linkpb.PageRequest) history.Request {
 			CountReplies: q.GetCountReplies(),
 			Messages:     logpb.ToIDs(q.GetMessages()),
 		},
-		Purpose:      purposeOf(q),
+		Purpose:      history.Purpose(q.GetPurpose()),
 		AskedRegions: q.GetAskedRegions(),
 		BeforeAt:     event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
 		Wanted:       logpb.ToIDs(q.GetWanted()),
@@ -225,36 +208,4 @@ func decodePageRequest(q *linkpb.PageRequest) history.Request {
 		request.Upto = append(event.Cursor{}, logpb.ToCursor(q.GetUpto())...)
 	}
 	return request
-}
-
-// readerOf returns the user in whose turn a person's page is read. Releases up to 1.2.0 name none, so all of such a
-// region's users share one turn.
-func readerOf(q *linkpb.PageRequest) string {
-	return cmp.Or(q.GetReader(), "@"+strings.Join(q.GetAskedRegions(), ","))
-}
-
-// purposeOf returns the purpose of a request. Releases up to 1.1.0 state none, so theirs is a guess: a person's first
-// page differs from a backfill only in that it counts replies.
-func purposeOf(q *linkpb.PageRequest) history.Purpose {
-	isLatest := !q.GetForward() && q.GetBefore().GetSeq() == 0 && q.GetBeforeOrigin() == ""
-	isPlain := q.GetThreadSeq() == 0 && len(q.GetMessages()) == 0 && !q.GetCountReplies() && q.GetSelect() == 0
-	switch {
-	case q.Purpose != nil:
-		return history.Purpose(q.GetPurpose())
-	case len(q.GetWanted()) > 0:
-		return history.ForContent
-	case isLatest && isPlain && len(q.GetUpto()) > 0:
-		return history.ForBackfill
-	}
-	return history.ForCopy
-}
-
-// withAllContent completes a page for a release before 1.1.0, which can't store a trimmed event.
-func (s *Service) withAllContent(ctx context.Context, page history.Page, q history.Query) (history.Page, error) {
-	page, err := s.region.History.FindMissing(ctx, page, q)
-	if ids := history.TrimmedIDs(page.Events); err == nil && len(ids) > 0 {
-		err = fmt.Errorf("%w: event %s of %s is missing from the database",
-			shard.ErrUnavailable, ids[0], page.Events[0].Conv)
-	}
-	return page, err
 }

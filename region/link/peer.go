@@ -16,11 +16,9 @@ import (
 
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/clock"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -107,8 +105,6 @@ const (
 	// standbyGreetInterval replaces greetInterval for a region that is a standby or has one. The decisions of standbys
 	// determine where clients are served.
 	standbyGreetInterval = time.Second
-	// versionTimeout bounds the request for the version of a region's log.
-	versionTimeout = 2 * time.Second
 )
 
 // keepGreeting greets the region periodically, so that its client URL, its failovers and its distance stay current.
@@ -175,19 +171,6 @@ func (p *peer) suspectWithStandby() {
 	p.mu.Unlock()
 	if standby := p.links.allPeers()[name]; standby != nil {
 		standby.conn.Pace().Suspect()
-	}
-}
-
-// watchVersion asks for the version of the region's log until the region reports the latest version.
-func (p *peer) watchVersion() {
-	for delays := newDelays(); ; {
-		ctx, cancel := progress.WithTimeout(p.ctx, versionTimeout)
-		version, err := p.askVersion(ctx)
-		cancel()
-		isLatest := err == nil && version >= state.Version
-		if isLatest || !delays.Wait(p.ctx) {
-			return
-		}
 	}
 }
 
@@ -361,8 +344,11 @@ func (p *peer) whileReachable(ctx context.Context) (context.Context, context.Can
 }
 
 // whileLinked returns a context for a request to the region, which ends with the link at the latest. If the region
-// is down, it returns an error at once.
+// is down or too old, it returns an error at once.
 func (p *peer) whileLinked(ctx context.Context) (context.Context, context.CancelFunc, error) {
+	if err := p.checkVersion(); err != nil {
+		return nil, nil, fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
+	}
 	if p.isDown() {
 		return nil, nil, fmt.Errorf("%w: region %s is unreachable", shard.ErrUnavailable, p.name)
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -97,17 +96,8 @@ func (l *lookahead) isNeeded() bool {
 	return l.isFetching || time.Since(l.fetchedAt) < minReadAhead
 }
 
-// readAhead is the work of a second reader. It returns nil at once if the log can't read ahead: an upgrade isn't
-// finalized, or it has never read the other log.
+// readAhead is the work of a second reader. It returns nil at once if the log has never read the other log.
 func (r *reader) readAhead(ctx context.Context, waiting *linkpb.Rows, isNeeded func() bool) error {
-	if canRead, err := r.region.Peers.Has(ctx, r.localShard(), feature.ReadAhead); err != nil || !canRead {
-		return err
-	}
-
-	if r.region.Peers.Info(r.peer.name).Lacks(feature.ReadAhead) {
-		return nil // an earlier binary would take the second reader's row for this region's position
-	}
-
 	position, err := r.localShard().LinkPosition(ctx, r.peer.name)
 	origin := cmp.Or(position.GetSuspended(), position).GetOrigin()
 	if err != nil || origin == "" {

@@ -24,6 +24,7 @@ func (hungShard) Query(ctx context.Context, _ shard.Query) error {
 func TestReadingAheadOutlastsASlowPage(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		main := &reader{
+			peer:   &peer{name: eu},
 			region: region.New(us, shard.Set{{Client: hungShard{}}}, nil),
 			log:    slog.New(slog.DiscardHandler),
 		}

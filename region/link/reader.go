@@ -22,7 +22,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -322,7 +321,7 @@ func (r *reader) localShard() shard.Shard { return r.region.Shards()[r.shard] }
 
 // replicate writes rows to the log, together with the position. It fetches missing earlier events first.
 func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
-	if err := r.check(ctx, rows.GetItems()); err != nil {
+	if err := r.check(rows.GetItems()); err != nil {
 		return err
 	}
 	for {
@@ -453,7 +452,7 @@ func (r *reader) writeFetched(ctx context.Context, rows *linkpb.Rows, items []*l
 }
 
 // check refuses invalid events, which would harm every reader of the log, and rooms that may not be stored here.
-func (r *reader) check(ctx context.Context, items []*logpb.ReplicationItem) error {
+func (r *reader) check(items []*logpb.ReplicationItem) error {
 	maxTS := r.peer.now().Add(maxClockAhead).UnixMilli()
 	for _, item := range items {
 		if err := r.checkZone(item); err != nil {
@@ -467,9 +466,6 @@ func (r *reader) check(ctx context.Context, items []*logpb.ReplicationItem) erro
 		if err == nil {
 			err = e.Check()
 		}
-		if err == nil && e.Stored {
-			err = r.checkMissingContent(ctx, e)
-		}
 		if err != nil {
 			return fmt.Errorf("invalid event from %s: %w", r.peer.name, err)
 		}
@@ -480,15 +476,6 @@ func (r *reader) check(ctx context.Context, items []*logpb.ReplicationItem) erro
 	}
 
 	return nil
-}
-
-// checkMissingContent returns an error unless the log can store an event whose content is missing.
-func (r *reader) checkMissingContent(ctx context.Context, e *event.Event) error {
-	err := r.region.Peers.Check(ctx, r.localShard(), feature.MissingContent)
-	if errors.Is(err, feature.ErrNotFinalized) {
-		return fmt.Errorf("the content of event %s is missing: %w", e.ID(), err)
-	}
-	return err
 }
 
 // warnClockAhead logs an error if a region stamps events far in the future, at most once per alarmInterval.
@@ -513,6 +500,10 @@ func (p *peer) warnClockAhead(e *event.Event) {
 func (p *peer) startReading(
 	ctx context.Context, q *linkpb.ReadRequest,
 ) (linkpb.Region_ReadClient, *linkpb.Rows, error) {
+	if err := p.checkVersion(); err != nil {
+		return nil, nil, err
+	}
+
 	stream, err := p.client.Read(ctx, q)
 	if err != nil {
 		return nil, nil, err
@@ -526,5 +517,9 @@ func (p *peer) startReading(
 	}
 
 	p.compareClock(sentAt, rows.GetClock())
-	return stream, rows, nil
+
+	if p.version() == 0 { // this is the region's first answer
+		p.refreshVersion(ctx)
+	}
+	return stream, rows, p.checkVersion()
 }

@@ -2,7 +2,6 @@ package link
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/retry"
@@ -13,8 +12,7 @@ import (
 )
 
 // A log keeps its rows until the other regions have replicated them. A region reports its position with each Read, and
-// at intervals while it reads. Regions that run older versions report it only with Read. The log keeps rows for them up
-// to its limits of age and size.
+// at intervals while it reads.
 
 // positionInterval is how often a region reports its position.
 const positionInterval = time.Minute
@@ -49,8 +47,6 @@ func (r *reader) sendPositions(ctx context.Context, stopReading func(), sent *lo
 		case err == nil:
 			sent = position
 			failures.Record(nil)
-		case errors.Is(r.peer.fromStatus(err), shard.ErrUnsupported):
-			return // that version does not remove rows
 		case ctx.Err() == nil:
 			failures.Record(err)
 		}
@@ -74,8 +70,7 @@ func (s *Service) Reached(ctx context.Context, q *linkpb.ReachedRequest) (*linkp
 	return &linkpb.ReachedReply{}, toStatus(err)
 }
 
-// recordPosition records in the log how far another region has replicated it. An older voter may refuse the command.
-// That is not an error, because the log then removes no rows.
+// recordPosition records in the log how far another region has replicated it.
 func recordPosition(ctx context.Context, shard shard.Shard, position *logpb.ReaderPosition) error {
 	_, err := shard.AppendSync(ctx, &logpb.Command{ReaderPosition: position})
 	return err

@@ -158,7 +158,7 @@ func (r *reader) writeReconciled(
 	if len(items) == 0 && !isLast {
 		return nil
 	}
-	if err := r.check(ctx, items); err != nil {
+	if err := r.check(items); err != nil {
 		return err
 	}
 

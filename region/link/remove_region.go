@@ -2,11 +2,8 @@ package link
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // Remove implements removal.Remote.
@@ -22,10 +19,7 @@ func (l *Links) Remove(ctx context.Context, name string, q *querypb.RemovalReque
 	defer cancel()
 
 	reply, err := p.client.Remove(ctx, q)
-	if err = p.fromStatus(err); errors.Is(err, shard.ErrUnsupported) {
-		return nil, fmt.Errorf("%w: upgrade it first", err)
-	}
-	return reply, err
+	return reply, p.fromStatus(err)
 }
 
 // Remove implements the gRPC service.

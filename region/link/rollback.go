@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 
 	"google.golang.org/grpc/codes"
@@ -35,7 +34,7 @@ func positionChecks(p *logpb.LinkPosition) []*logpb.PositionCheck {
 // checkReader returns the status with which a shard refuses a reader, if the region was rolled back. The shard checks
 // the position even then, because a recovery must know of every shard that has reused event IDs. q may be nil.
 func (s *Service) checkReader(ctx context.Context, sh shard.Shard, b *logpb.Bootstrap, q *linkpb.ReadRequest) error {
-	x := &logpb.PositionCheck{Origin: q.GetOrigin(), Row: q.GetAfter()} // all that an earlier version sends
+	x := &logpb.PositionCheck{Origin: q.GetOrigin(), Row: q.GetAfter()}
 	isOfThisLog := func(x *logpb.PositionCheck) bool { return state.SameLog(x.GetOrigin(), b.GetOrigin()) }
 	if i := slices.IndexFunc(q.GetRead(), isOfThisLog); i >= 0 {
 		x = q.GetRead()[i]
@@ -63,15 +62,4 @@ func (p *peer) checkRollback() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.rollback
-}
-
-// rollbackError returns an error if the region says that one of its shards was rolled back. It is for regions that run
-// earlier releases, which keep answering greetings.
-func (p *peer) rollbackError(ctx context.Context) error {
-	reply, err := p.client.Greet(ctx, &linkpb.GreetRequest{Version: true})
-	if err != nil || reply.GetRollback() == nil {
-		return nil
-	}
-	return fmt.Errorf("%s. Replication waits until that region is recovered",
-		state.DescribeRollback(reply.GetRollback()))
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/link/linkpb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // ListRooms implements rooms.Remote.
@@ -17,9 +16,6 @@ func (l *Links) ListRooms(ctx context.Context, name string, q *logpb.RoomsQuery)
 		page, err = client.ListRooms(ctx, q)
 		return err
 	})
-	if errors.Is(err, shard.ErrUnsupported) {
-		return &logpb.ListedRooms{}, nil // that version has no directory
-	}
 	return page, err
 }
 

@@ -193,7 +193,7 @@ func (s *Service) shard(q interface {
 // toStatus converts an error to a gRPC status, which peer.fromStatus converts back.
 func toStatus(err error) error {
 	if errors.Is(err, shard.ErrUnavailable) {
-		return status.Error(codes.Unavailable, err.Error()) // regions on older versions expect this code
+		return status.Error(codes.Unavailable, err.Error()) // a reader then tries another node
 	}
 	return shard.ToStatus(err)
 }
@@ -243,15 +243,13 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	}
 
 	if q.GetVersion() {
-		for i, shard := range s.region.Shards() {
+		reply.Version = state.Version
+		for _, shard := range s.region.Shards() {
 			b, err := shard.Bootstrap(ctx)
 			if err != nil {
 				return nil, toStatus(err)
 			}
-			if i == 0 || b.GetInUse() < reply.GetVersion() {
-				reply.Version = b.GetInUse()
-			}
-			reply.Rollback = cmp.Or(reply.GetRollback(), b.GetRollback())
+			reply.Version = min(reply.GetVersion(), b.GetInUse())
 		}
 	}
 

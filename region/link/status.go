@@ -10,8 +10,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -57,41 +55,6 @@ func (l *Links) Stuck() map[string]error {
 	return errs
 }
 
-// FeatureErrors implements peers.Links.
-func (l *Links) FeatureErrors(ctx context.Context, f feature.Feature) map[string]error {
-	ask := func(ctx context.Context, p *peer) (uint32, error) { return p.askVersion(ctx) }
-	errs := make(map[string]error)
-	for _, a := range fanout.Each(ctx, askTimeout, l.sortedPeers(), ask) {
-		switch name := a.From.name; {
-		case a.Err != nil:
-			errs[name] = a.Err
-		case !f.IsIn(a.Value):
-			errs[name] = f.MissingIn(name)
-		}
-	}
-	return errs
-}
-
-// askVersion returns the lowest entry version of the region's shards, and remembers it for Links.Info.
-func (p *peer) askVersion(ctx context.Context) (uint32, error) {
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return 0, plainError(err, noAnswer)
-	}
-	defer cancel()
-
-	reply, err := p.client.Greet(ctx, &linkpb.GreetRequest{Version: true})
-	if err != nil {
-		return 0, plainError(p.fromStatus(err), noAnswer)
-	}
-
-	version := max(reply.GetVersion(), state.VersionFirstRelease) // the first release does not report its version
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.info.Version = version
-	return version, nil
-}
-
 const (
 	noAnswer       = "no node is responding"
 	noRemoteLeader = "the remote commit log has no leader"
@@ -121,7 +84,7 @@ func (l *Links) measure(ctx context.Context, p *peer) (s Status) {
 	s.Region = p.name
 	s.Err = p.refusal
 	p.mu.Unlock()
-	if s.Err != nil {
+	if s.Err = cmp.Or(p.checkVersion(), s.Err); s.Err != nil {
 		return s
 	}
 
@@ -199,7 +162,7 @@ func (p *peer) askForStatus(ctx context.Context, s *Status) (*linkpb.GreetReply,
 		return positions, nil
 	}
 
-	err = cmp.Or(p.rollbackError(ctx), plainError(positionsErr, noRemoteLeader))
+	err = plainError(positionsErr, noRemoteLeader)
 	if isLinkClear {
 		return nil, err
 	}

@@ -54,7 +54,7 @@ func (s *Service) traceOf(shard int, r *state.EventAdded) *logpb.DeliveryTrace {
 
 // compareClock compares the clock of the node that has answered with this node's.
 func (p *peer) compareClock(sentAt time.Time, c *linkpb.ClockSample) {
-	if c == nil { // the node runs an older version
+	if c == nil { // the region is too old, but is still greeted
 		return
 	}
 

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
@@ -66,6 +67,7 @@ func TestTimeToConnectIsNoDifferenceBetweenClocks(t *testing.T) {
 	t.Parallel()
 	clocktest.Bubble(t, func(t *testing.T) {
 		p := &peer{client: distantRegion{}, now: time.Now, steady: clock.NewSteady(time.Now)}
+		p.info.Version = state.Version
 		_, _, err := p.startReading(t.Context(), &linkpb.ReadRequest{})
 		require.NoError(t, err)
 		ahead, uncertainty, _ := p.steadyClock.Ahead(time.Now())

@@ -8,15 +8,14 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // Each request for a conversation's data names the zones that the requesting region holds. The answer includes a pinned
-// room only if its zone is among these, and the room lists that region. Released binaries name no zones, and neither
-// does a region whose upgrade is not finalized. A region whose zones have changed reconciles, and gets what was left
-// out. Requests that can bring a new room also name where the region's storage may be: see zones.Zones.Holdings.
+// room only if its zone is among these, and the room lists that region. A region whose zones have changed
+// reconciles, and gets what was left out. Requests that can bring a new room also name where the region's storage may
+// be: see zones.Zones.Holdings.
 
 // requester is a request that names its region, and the zones that the requesting region holds.
 type requester interface {
@@ -82,10 +81,6 @@ func (r *reader) updateZones(ctx context.Context) error {
 	r.zones = nil
 	if len(r.configuredZones) == 0 {
 		return nil
-	}
-
-	if hasZones, err := r.region.Peers.Has(ctx, r.localShard(), feature.PinnedRooms); err != nil || !hasZones {
-		return err
 	}
 
 	stored, err := r.localShard().StoredZones(ctx)

@@ -19,7 +19,7 @@ func TestReaderRefusesPinnedRoomsBeforeItWritesThem(t *testing.T) {
 	items := []*logpb.ReplicationItem{{Snapshot: &logpb.ConversationSnapshot{Conv: conv[:], Zone: zone}}}
 	check := func(name string, zones ...string) error {
 		r := &reader{peer: &peer{name: "aa", now: time.Now}, region: region.New(name, nil, nil), zones: zones}
-		return r.check(t.Context(), items)
+		return r.check(items)
 	}
 	require.NoError(t, check("bb", "ab"))
 	require.Error(t, check("bb", "other"))

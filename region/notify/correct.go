@@ -27,7 +27,7 @@ func (w *worker) correct(ctx context.Context, r *review, o *outcome) {
 	}
 
 	wasNotified := len(r.notice.GetNotified()) > 0 && r.settings != nil
-	mayReturn := r.isMuted && r.canCorrect && wasNotified
+	mayReturn := r.isMuted && wasNotified
 	isFinal := len(r.unread) == 0 && !r.isPlanned && !mayReturn
 	next := w.nextNotice(r)
 	finish := func() {
@@ -44,7 +44,7 @@ func (w *worker) correct(ctx context.Context, r *review, o *outcome) {
 
 	shown, hasChanged := w.revise(r.notification)
 	isOutdated := wasNotified && (hasChanged || isCorrecting(r.notice))
-	if !isOutdated || (!r.canCorrect && !isFinal) {
+	if !isOutdated {
 		finish()
 		return
 	}

@@ -62,7 +62,6 @@
 //     notices. A home's new leader doesn't, because that would follow every election. So if the leader changes during
 //     the reviews of a failback, a change from the handover is corrected only with the conversation's next one. The
 //     same goes for a mute or a block while the conversation's shard is unavailable for longer than requestTime.
-//   - Without feature.Corrections, notices don't say what devices show, and only final withdrawals are sent.
 //   - After a recovery without a standby, a user may miss a pending notification or get one twice.
 //
 // # Ownership

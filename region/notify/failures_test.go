@@ -4,23 +4,17 @@ import (
 	"context"
 	"encoding/base64"
 	"encoding/json"
-	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/pushtest"
-	"github.com/parley-chat/parley/internal/test/regiontest"
-	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -168,22 +162,6 @@ func TestMentionFromBeforeALongCutNotifiesWhenItArrives(t *testing.T) {
 	p := phone.Next()
 	require.Equal(t, "bob?", p.Content["text"])
 	require.Equal(t, 1.0, p.Content["count"])
-}
-
-func TestUsersAreNotifiedOnceTheUpgradeIsFinalized(t *testing.T) {
-	t.Parallel()
-	var version atomic.Uint32
-	version.Store(2)
-	l := regiontest.OpenLog(t, commitlog.Config{SharedVersion: version.Load})
-	w := newWorker(New(Config{Logger: slog.New(slog.DiscardHandler)}, region.New("aa", l.Set, nil)), 0, l.Set[0])
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	require.ErrorIs(t, w.awaitUpgrade(ctx), context.Canceled)
-	version.Store(state.Version)
-	leader, err := l.Shards()[0].Leader()
-	require.NoError(t, err)
-	require.NoError(t, leader.Upgrade(t.Context()))
-	require.NoError(t, w.awaitUpgrade(t.Context()))
 }
 
 func TestHangingWebhookDoesNotDelayTheEndOfTheLeadership(t *testing.T) {

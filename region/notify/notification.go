@@ -88,7 +88,7 @@ func hasPlan(n *logpb.Notice) bool {
 func (w *worker) revise(n *notification) (next *logpb.Shown, hasChanged bool) {
 	next = w.shownBy(n)
 	old := n.notice.GetShown()
-	if old == nil { // from before feature.Corrections: assume that only its message may be outdated
+	if old == nil { // an earlier version has stored the notice: assume that only its message may be outdated
 		old = &logpb.Shown{Count: max(next.GetCount(), 1)}
 	}
 

@@ -7,7 +7,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -17,11 +16,10 @@ type review struct {
 
 	isSpent bool // the notice was due, and had no message to notify of
 
-	canCorrect bool // the log stores what devices show, so that a correction isn't sent again and again
-	isEarly    bool // the notice has arrived from another region before its message
-	isMuted    bool // the latest message is unread, so the count may return with other settings
-	isDeleted  bool // devices show an unread message that was deleted
-	isPlanned  bool // the notice plans to notify the user of a message that is still unread
+	isEarly   bool // the notice has arrived from another region before its message
+	isMuted   bool // the latest message is unread, so the count may return with other settings
+	isDeleted bool // devices show an unread message that was deleted
+	isPlanned bool // the notice plans to notify the user of a message that is still unread
 
 	names map[string]string // display names, by user
 	order string            // of its push
@@ -146,7 +144,6 @@ func (w *worker) examineIn(l commitlog.LeaderView, conv event.Conv, reviews []*r
 	var users []string
 	for _, r := range reviews {
 		r.order = order
-		r.canCorrect = feature.Corrections.IsIn(l.Version())
 		if chat == nil || !w.isReachable(r.settings) {
 			continue
 		}

@@ -6,29 +6,18 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // UnsubscribePath is the path of a digest's unsubscribe link. Its query has user and key.
 const UnsubscribePath = "/v1/unsubscribe"
 
 // unsubscribeLink returns the link for the digests of a user in this shard. The first digest to an address creates its
-// key. The link is "" until the upgrade is finalized.
+// key.
 func (w *worker) unsubscribeLink(ctx context.Context, x *logpb.NotificationSettings) (string, error) {
 	user := x.GetUser()
 	key := x.GetUnsubscribeKey()
 	if key == "" {
-		var version uint32
-		err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
-			version = l.Version()
-			return nil
-		})
-		if err != nil || !feature.UnsubscribeLinks.IsIn(version) {
-			return "", err
-		}
-
 		change := &logpb.NotificationChange{User: user, UnsubscribeKey: rand.Text()}
 		if err := w.region.Accounts.ChangeNotifications(ctx, change); err != nil {
 			return "", err

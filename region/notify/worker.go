@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -25,8 +24,6 @@ const (
 	positionName = "@notifications"
 	// stepInterval is how often a worker decides, and positionInterval how often it stores its position.
 	stepInterval, positionInterval = 200 * time.Millisecond, time.Second
-	// upgradeInterval is how often a worker checks whether the entry version supports notices yet.
-	upgradeInterval = time.Second
 	// maxStep bounds the conversations and notices of a step, and maxReviews its reviews.
 	maxStep, maxReviews = 500, 10_000
 )
@@ -110,10 +107,6 @@ func (w *worker) run(ctx context.Context) {
 
 // follow reads the log from the stored position on, until an error occurs. It calls onBatch after each successful read.
 func (w *worker) follow(ctx context.Context, onBatch func()) error {
-	if err := w.awaitUpgrade(ctx); err != nil {
-		return err
-	}
-
 	end, err := w.shard.LastRow(ctx)
 	if err != nil {
 		return err
@@ -183,27 +176,6 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 		}
 		w.onRows(batch)
 		onBatch()
-	}
-}
-
-// awaitUpgrade waits until the log accepts notices. Without them, users would be notified again and again.
-func (w *worker) awaitUpgrade(ctx context.Context) error {
-	for isLogged := false; ; isLogged = true {
-		var version uint32
-		err := w.shard.ReadAsLeader(ctx, func(l commitlog.LeaderView) error {
-			version = l.Version()
-			return nil
-		})
-		if err != nil || feature.Notifications.IsIn(version) {
-			return err
-		}
-
-		if !isLogged {
-			w.log.Info("notifications will start once the upgrade is finalized")
-		}
-		if !retry.Sleep(ctx, upgradeInterval) {
-			return ctx.Err()
-		}
 	}
 }
 

@@ -11,7 +11,7 @@
 // # Guarantees
 //
 //   - Methods without a context send no request and never block.
-//   - From entry version 9 on, a region counts as removed only after an operator's command: see roster.go.
+//   - A region counts as removed only after an operator's command: see roster.go.
 //   - A drained region is withdrawn from clients only while another region can take them: see drains.go.
 //
 // # Left to others

@@ -9,7 +9,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // An operator drains a region before maintenance, or retires it with a planned removal. Either region keeps serving
@@ -33,12 +32,6 @@ func (p *Peers) HasRoster() bool { return p.roster.Load() != nil }
 
 // SetDrain drains this region or a linked one, or ends its drain.
 func (p *Peers) SetDrain(ctx context.Context, d *logpb.Drain) error {
-	if d.GetIsDrained() { // nothing may stand in the way of an undo
-		if err := p.Check(ctx, p.shards[0], feature.Drains); err != nil {
-			return err
-		}
-	}
-
 	if _, err := p.shards[0].Execute(ctx, &logpb.Command{SetDrain: d}); err != nil {
 		return fmt.Errorf("record the drain of %s: %w", d.GetRegion(), err)
 	}

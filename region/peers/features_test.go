@@ -24,24 +24,23 @@ func (l versionLinks) Names() []string { return []string{"bb", "cc"} }
 
 func (l versionLinks) Info(name string) Info { return Info{Version: l.versions[name]} }
 
-func (l versionLinks) FeatureErrors(_ context.Context, f feature.Feature) map[string]error {
+func (l versionLinks) Unreachable(context.Context) map[string]error {
 	errs := make(map[string]error)
 	for _, name := range l.Names() {
 		if l.versions[name] == 0 {
 			errs[name] = errors.New("no node is responding")
-		} else if l.Info(name).Lacks(f) {
-			errs[name] = f.MissingIn(name)
 		}
 	}
 	return errs
 }
 
-func TestCheckAsksTheShardsAndRegionsInAFeaturesScope(t *testing.T) {
+func TestCheckAsksTheShardAndTheRegionsInAFeaturesScope(t *testing.T) {
 	t.Parallel()
-	const old, latest, silent = 3, state.Version, 0
+	const old, latest, silent = state.MinVersion, state.Version, 0
 	oldShard := regiontest.Open(t, 1, func() uint32 { return old })[0]
 	newShard := regiontest.Open(t, 1, nil)[0]
-	here, everywhere, confirmed := feature.SavedMessages, feature.Calls, feature.Import
+	here := feature.New("drafts", latest, feature.ThisRegion)
+	everywhere := feature.New("polls", latest, feature.AllRegions)
 
 	for name, test := range map[string]struct {
 		feature   feature.Feature
@@ -49,16 +48,12 @@ func TestCheckAsksTheShardsAndRegionsInAFeaturesScope(t *testing.T) {
 		cc        uint32
 		missingIn string
 	}{
-		"this region: its shard is behind":          {here, shard.Set{oldShard, newShard}, latest, "aa"},
-		"this region: only others are behind":       {here, shard.Set{newShard, oldShard}, old, ""},
-		"all regions: its shard is behind":          {everywhere, shard.Set{oldShard, newShard}, old, "aa"},
-		"all regions: another shard is behind":      {everywhere, shard.Set{newShard, oldShard}, latest, ""},
-		"all regions: another region is behind":     {everywhere, shard.Set{newShard}, old, "cc"},
-		"all regions: another region is silent":     {everywhere, shard.Set{newShard}, silent, ""},
-		"all regions: another has just the version": {everywhere, shard.Set{newShard}, state.VersionCalls, ""},
-		"confirmed: another shard is behind":        {confirmed, shard.Set{newShard, oldShard}, latest, "aa"},
-		"confirmed: another region is behind":       {confirmed, shard.Set{newShard}, old, "cc"},
-		"confirmed: all are upgraded":               {confirmed, shard.Set{newShard}, latest, ""},
+		"this region: its shard is behind":      {here, shard.Set{oldShard, newShard}, latest, "aa"},
+		"this region: only others are behind":   {here, shard.Set{newShard, oldShard}, old, ""},
+		"all regions: its shard is behind":      {everywhere, shard.Set{oldShard, newShard}, old, "aa"},
+		"all regions: another shard is behind":  {everywhere, shard.Set{newShard, oldShard}, latest, ""},
+		"all regions: another region is behind": {everywhere, shard.Set{newShard}, old, "cc"},
+		"all regions: another region is silent": {everywhere, shard.Set{newShard}, silent, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := New("aa", test.shards, versionLinks{versions: map[string]uint32{"bb": latest, "cc": test.cc}})
@@ -75,25 +70,22 @@ func TestCheckAsksTheShardsAndRegionsInAFeaturesScope(t *testing.T) {
 	}
 }
 
-func TestConfirmedFeatureNamesEveryRegionThatBlocksIt(t *testing.T) {
-	t.Parallel()
-	shards := regiontest.Open(t, 1, nil)
-	const silent = "cannot use imports until bb confirms that its upgrade is finalized: no node is responding"
-
-	p := New("aa", shards, versionLinks{versions: map[string]uint32{"cc": state.Version}})
-	has, err := p.Has(t.Context(), shards[0], feature.Import)
-	require.False(t, has)
-	require.EqualError(t, err, silent)
-
-	p = New("aa", shards, versionLinks{versions: map[string]uint32{"cc": state.VersionImport - 1}})
-	require.EqualError(t, p.Check(t.Context(), shards[0], feature.Import), silent+"; cannot use imports until the "+
-		"upgrade of cc is finalized: upgrade that region, and run parley admin finalize-upgrade there")
+func TestFeatureOfThePreviousReleaseNeedsNoQuery(t *testing.T) {
+	p := New("aa", nil, struct{ Links }{}) // any call of Links or of the shard panics
+	require.NoError(t, p.Check(t.Context(), shard.Shard{}, feature.New("rooms", state.MinVersion, feature.AllRegions)))
 }
 
-// Each message of a participant passes this check.
-func TestFeatureOfThisRegionNeverLooksAtTheOthers(t *testing.T) {
-	p := New("aa", nil, struct{ Links }{}) // any call of Links panics
-	var err error
-	require.Zero(t, testing.AllocsPerRun(10, func() { err = p.CheckOthers(feature.Participants) }))
-	require.NoError(t, err)
+func TestCheckReachableNamesEveryRegionThatIsNot(t *testing.T) {
+	t.Parallel()
+	shards := regiontest.Open(t, 1, nil)
+	const (
+		bb = "every region must be reachable, but bb isn't: no node is responding"
+		cc = "every region must be reachable, but cc isn't: no node is responding"
+	)
+
+	p := New("aa", shards, versionLinks{})
+	require.EqualError(t, p.CheckReachable(t.Context()), bb+"; "+cc)
+
+	p = New("aa", shards, versionLinks{versions: map[string]uint32{"bb": state.MinVersion, "cc": state.Version}})
+	require.NoError(t, p.CheckReachable(t.Context()))
 }

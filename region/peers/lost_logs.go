@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // A log that was removed as lost may start again, for example when its power returns. It still links the other regions,
@@ -31,7 +30,7 @@ func (p *Peers) LearnLostLogs(ctx context.Context, stored *logpb.Roster) error {
 	}
 
 	named = slices.DeleteFunc(named, func(origin string) bool { return slices.Contains(known, origin) })
-	if len(named) == 0 || !feature.LostLogs.IsIn(stored.GetVersion()) {
+	if len(named) == 0 {
 		return nil
 	}
 

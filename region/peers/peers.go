@@ -8,7 +8,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -22,9 +21,9 @@ type Links interface {
 	LastRows(ctx context.Context, region string) ([]uint64, error)
 	// Positions returns the positions of a region. It fails while a shard of that region has no leader.
 	Positions(ctx context.Context, region string) (Positions, error)
-	// FeatureErrors asks all regions for their entry version, and returns those that don't confirm a feature. Each
-	// error is a *feature.Error, or says why the region is unreachable.
-	FeatureErrors(ctx context.Context, f feature.Feature) map[string]error
+	// Unreachable asks all regions for their entry version. It returns an error for each one that doesn't answer for
+	// all of its shards, or is too old.
+	Unreachable(ctx context.Context) map[string]error
 }
 
 // Info is what another region last sent about itself.
@@ -42,7 +41,7 @@ type Info struct {
 	ReroutedAt time.Time
 	// Reachable has the regions that it reaches, each with the lost regions whose users are served there.
 	Reachable map[string][]string
-	// Links has the regions that it links. An earlier version reports only those that it reaches.
+	// Links has the regions that it links.
 	Links []string
 	// ImpairedSince is since when its answers have said that it can't serve all of its users, or zero.
 	ImpairedSince time.Time

@@ -8,7 +8,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -26,7 +25,7 @@ const (
 	// Unconfirmed is a region without a record or a sign of life, as after a removal before entry version 9. Reads do
 	// without it, but no backfill gives up on its history.
 	Unconfirmed
-	// Removed is a region that an operator has removed. Before entry version 9, it takes the place of Unconfirmed.
+	// Removed is a region that an operator has removed.
 	Removed
 )
 
@@ -47,9 +46,8 @@ type Absentee struct {
 
 // roster is the result of a Refresh. It includes the linked regions, because a reload can unlink them at any time.
 type roster struct {
-	stored     *logpb.Roster
-	regions    map[string]*Absentee
-	hasRecords bool // the entry version supports them
+	stored  *logpb.Roster
+	regions map[string]*Absentee
 }
 
 func (r *roster) add(name string) *Absentee {
@@ -72,11 +70,7 @@ func (r *roster) standing(name string) Standing {
 	case a.IsListed || len(a.LinkedBy) > 0:
 		return Unlinked
 	}
-
-	if r.hasRecords {
-		return Unconfirmed
-	}
-	return Removed
+	return Unconfirmed
 }
 
 // Refresh reads the roster for the methods of this file, and returns it. Each node calls it once a second.
@@ -86,11 +80,7 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 		return nil, fmt.Errorf("read the list of regions: %w", err)
 	}
 
-	r := &roster{
-		stored:     stored,
-		regions:    make(map[string]*Absentee),
-		hasRecords: feature.Roster.IsIn(stored.GetVersion()),
-	}
+	r := &roster{stored: stored, regions: make(map[string]*Absentee)}
 	for _, name := range stored.GetKnown() {
 		r.add(name)
 	}
@@ -125,7 +115,7 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 func (p *Peers) Enlist(ctx context.Context, stored *logpb.Roster) error {
 	own := state.FindRegion(stored.GetRecords(), p.name)
 	isMissing := own == nil || (own.GetIsRemoved() && stored.GetNewUsersHome() == "")
-	if !isMissing || !feature.Roster.IsIn(stored.GetVersion()) || len(p.Names()) == 0 {
+	if !isMissing || len(p.Names()) == 0 {
 		return nil
 	}
 
@@ -144,15 +134,10 @@ func (p *Peers) RecordLoss(ctx context.Context, name string) error {
 }
 
 func (p *Peers) recordRemoval(ctx context.Context, record *logpb.RegionRecord) error {
-	stored, err := p.Refresh(ctx)
-	if err != nil || !feature.Roster.IsIn(stored.GetVersion()) {
-		return err
-	}
-
 	if _, err := p.shards[0].Execute(ctx, &logpb.Command{RecordRegion: record}); err != nil {
 		return fmt.Errorf("record the removal of %s: %w", record.GetRegion(), err)
 	}
-	_, err = p.Refresh(ctx)
+	_, err := p.Refresh(ctx)
 	return err
 }
 
@@ -223,7 +208,7 @@ func (p *Peers) isUnused(name string) bool {
 // NoteUsers records whether a region that isn't linked has users, if that is news.
 func (p *Peers) NoteUsers(ctx context.Context, name string, hasUsers bool) error {
 	r := p.roster.Load()
-	if r == nil || !feature.UnusedRegions.IsIn(r.stored.GetVersion()) {
+	if r == nil {
 		return nil
 	}
 	if hadUsers := !slices.Contains(r.stored.GetWithoutUsers(), name); hadUsers == hasUsers {

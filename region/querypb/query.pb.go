@@ -161,7 +161,6 @@ type AskRequest struct {
 	//	*AskRequest_Membership
 	//	*AskRequest_UserHome
 	//	*AskRequest_UserHomes
-	//	*AskRequest_PendingBackfills
 	//	*AskRequest_JoinedConversations
 	//	*AskRequest_BytesAfter
 	//	*AskRequest_Inventory
@@ -423,15 +422,6 @@ func (x *AskRequest) GetUserHomes() *UserHomesQuery {
 		}
 	}
 	return nil
-}
-
-func (x *AskRequest) GetPendingBackfills() uint32 {
-	if x != nil {
-		if x, ok := x.Of.(*AskRequest_PendingBackfills); ok {
-			return x.PendingBackfills
-		}
-	}
-	return 0
 }
 
 func (x *AskRequest) GetJoinedConversations() *JoinedConversationsQuery {
@@ -897,10 +887,6 @@ type AskRequest_UserHomes struct {
 	UserHomes *UserHomesQuery `protobuf:"bytes,15,opt,name=user_homes,json=userHomes,proto3,oneof"`
 }
 
-type AskRequest_PendingBackfills struct {
-	PendingBackfills uint32 `protobuf:"varint,16,opt,name=pending_backfills,json=pendingBackfills,proto3,oneof"` // the maximum number
-}
-
 type AskRequest_JoinedConversations struct {
 	JoinedConversations *JoinedConversationsQuery `protobuf:"bytes,17,opt,name=joined_conversations,json=joinedConversations,proto3,oneof"`
 }
@@ -1102,8 +1088,6 @@ func (*AskRequest_Membership) isAskRequest_Of() {}
 func (*AskRequest_UserHome) isAskRequest_Of() {}
 
 func (*AskRequest_UserHomes) isAskRequest_Of() {}
-
-func (*AskRequest_PendingBackfills) isAskRequest_Of() {}
 
 func (*AskRequest_JoinedConversations) isAskRequest_Of() {}
 
@@ -1683,7 +1667,7 @@ type RemovalReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Standby       string                 `protobuf:"bytes,1,opt,name=standby,proto3" json:"standby,omitempty"`
 	NewUsersHome  string                 `protobuf:"bytes,2,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`
-	Version       uint32                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"` // the lowest version of entries that its shards write
+	Version       uint32                 `protobuf:"varint,3,opt,name=version,proto3" json:"version,omitempty"` // the lowest version of entries that its shards write; 1.3.0 needs it
 	Links         []string               `protobuf:"bytes,4,rep,name=links,proto3" json:"links,omitempty"`
 	Answers       bool                   `protobuf:"varint,5,opt,name=answers,proto3" json:"answers,omitempty"`         // the log of the lost region answers
 	Reconciling   bool                   `protobuf:"varint,6,opt,name=reconciling,proto3" json:"reconciling,omitempty"` // after UNLINK
@@ -2746,7 +2730,7 @@ type MembersQuery struct {
 	After         string                 `protobuf:"bytes,2,opt,name=after,proto3" json:"after,omitempty"`
 	Limit         uint32                 `protobuf:"varint,3,opt,name=limit,proto3" json:"limit,omitempty"`
 	ReceiptsUpTo  uint32                 `protobuf:"varint,4,opt,name=receipts_up_to,json=receiptsUpTo,proto3" json:"receipts_up_to,omitempty"` // asks for receipts, if the conversation has at most this many members
-	Among         []string               `protobuf:"bytes,5,rep,name=among,proto3" json:"among,omitempty"`                                      // asks only for these users; earlier leaders return the first page instead
+	Among         []string               `protobuf:"bytes,5,rep,name=among,proto3" json:"among,omitempty"`                                      // asks only for these users
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2831,8 +2815,8 @@ type PageQuery struct {
 	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // only this event and its thread
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
-	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                             // a state.Selection; from version 8 on
-	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"` // from version 8 on
+	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // a state.Selection
+	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2997,7 +2981,7 @@ type AskReply struct {
 	Convs                [][]byte                      `protobuf:"bytes,14,rep,name=convs,proto3" json:"convs,omitempty"`
 	Bytes                uint64                        `protobuf:"varint,15,opt,name=bytes,proto3" json:"bytes,omitempty"`
 	Revocation           *logpb.Revocation             `protobuf:"bytes,90,opt,name=revocation,proto3" json:"revocation,omitempty"`
-	MembershipChecked    bool                          `protobuf:"varint,60,opt,name=membership_checked,json=membershipChecked,proto3" json:"membership_checked,omitempty"` // member was checked; earlier versions do not
+	MembershipChecked    bool                          `protobuf:"varint,60,opt,name=membership_checked,json=membershipChecked,proto3" json:"membership_checked,omitempty"` // member was checked; 1.3.0 needs it
 	NotMember            bool                          `protobuf:"varint,61,opt,name=not_member,json=notMember,proto3" json:"not_member,omitempty"`                         // the answer is empty for this reason
 	IsMoving             bool                          `protobuf:"varint,211,opt,name=is_moving,json=isMoving,proto3" json:"is_moving,omitempty"`
 	Roamers              []*logpb.Roamer               `protobuf:"bytes,3400,rep,name=roamers,proto3" json:"roamers,omitempty"`
@@ -3023,7 +3007,7 @@ type AskReply struct {
 	Found                *Found                        `protobuf:"bytes,480,opt,name=found,proto3" json:"found,omitempty"`
 	Activity             *logpb.ActivityPage           `protobuf:"bytes,1750,opt,name=activity,proto3" json:"activity,omitempty"`
 	Replies              []uint32                      `protobuf:"varint,380,rep,packed,name=replies,proto3" json:"replies,omitempty"`            // to each of events; none if there are no replies
-	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; earlier versions ignore it
+	InThread             bool                          `protobuf:"varint,381,opt,name=in_thread,json=inThread,proto3" json:"in_thread,omitempty"` // the events are those of the thread; 1.3.0 needs it
 	Threads              []*logpb.ThreadView           `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
 	ThreadMarks          []*logpb.ThreadMark           `protobuf:"bytes,1701,rep,name=thread_marks,json=threadMarks,proto3" json:"thread_marks,omitempty"`
 	FollowedRoots        []*logpb.Pos                  `protobuf:"bytes,1702,rep,name=followed_roots,json=followedRoots,proto3" json:"followed_roots,omitempty"`
@@ -4253,7 +4237,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xe8\x18\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xbf\x18\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4280,8 +4264,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"membership\x12\x1d\n" +
 	"\tuser_home\x18\x0e \x01(\tH\x00R\buserHome\x12@\n" +
 	"\n" +
-	"user_homes\x18\x0f \x01(\v2\x1f.parley.query.v1.UserHomesQueryH\x00R\tuserHomes\x12-\n" +
-	"\x11pending_backfills\x18\x10 \x01(\rH\x00R\x10pendingBackfills\x12^\n" +
+	"user_homes\x18\x0f \x01(\v2\x1f.parley.query.v1.UserHomesQueryH\x00R\tuserHomes\x12^\n" +
 	"\x14joined_conversations\x18\x11 \x01(\v2).parley.query.v1.JoinedConversationsQueryH\x00R\x13joinedConversations\x12!\n" +
 	"\vbytes_after\x18\x12 \x01(\x04H\x00R\n" +
 	"bytesAfter\x12@\n" +
@@ -4331,7 +4314,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06member\x12\x17\n" +
 	"\x06reader\x18\xe8  \x01(\tR\x06readerB\x04\n" +
-	"\x02of\"F\n" +
+	"\x02ofJ\x04\b\x10\x10\x11\"F\n" +
 	"\rGatheredQuery\x125\n" +
 	"\aqueries\x18\x01 \x03(\v2\x1b.parley.query.v1.AskRequestR\aqueries\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
@@ -4877,7 +4860,6 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Membership)(nil),
 		(*AskRequest_UserHome)(nil),
 		(*AskRequest_UserHomes)(nil),
-		(*AskRequest_PendingBackfills)(nil),
 		(*AskRequest_JoinedConversations)(nil),
 		(*AskRequest_BytesAfter)(nil),
 		(*AskRequest_Inventory)(nil),

@@ -351,20 +351,6 @@ func (m *AskRequest_UserHomes) MarshalToSizedBufferVT(dAtA []byte) (int, error) 
 	}
 	return len(dAtA) - i, nil
 }
-func (m *AskRequest_PendingBackfills) MarshalToVT(dAtA []byte) (int, error) {
-	size := m.SizeVT()
-	return m.MarshalToSizedBufferVT(dAtA[:size])
-}
-
-func (m *AskRequest_PendingBackfills) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
-	i := len(dAtA)
-	i = protohelpers.EncodeVarint(dAtA, i, uint64(m.PendingBackfills))
-	i--
-	dAtA[i] = 0x1
-	i--
-	dAtA[i] = 0x80
-	return len(dAtA) - i, nil
-}
 func (m *AskRequest_JoinedConversations) MarshalToVT(dAtA []byte) (int, error) {
 	size := m.SizeVT()
 	return m.MarshalToSizedBufferVT(dAtA[:size])
@@ -4941,15 +4927,6 @@ func (m *AskRequest_UserHomes) SizeVT() (n int) {
 	}
 	return n
 }
-func (m *AskRequest_PendingBackfills) SizeVT() (n int) {
-	if m == nil {
-		return 0
-	}
-	var l int
-	_ = l
-	n += 2 + protohelpers.SizeOfVarint(uint64(m.PendingBackfills))
-	return n
-}
 func (m *AskRequest_JoinedConversations) SizeVT() (n int) {
 	if m == nil {
 		return 0
@@ -7332,26 +7309,6 @@ func (m *AskRequest) UnmarshalVT(dAtA []byte) error {
 				m.Of = &AskRequest_UserHomes{UserHomes: v}
 			}
 			iNdEx = postIndex
-		case 16:
-			if wireType != 0 {
-				return fmt.Errorf("proto: wrong wireType = %d for field PendingBackfills", wireType)
-			}
-			var v uint32
-			for shift := uint(0); ; shift += 7 {
-				if shift >= 64 {
-					return protohelpers.ErrIntOverflow
-				}
-				if iNdEx >= l {
-					return io.ErrUnexpectedEOF
-				}
-				b := dAtA[iNdEx]
-				iNdEx++
-				v |= uint32(b&0x7F) << shift
-				if b < 0x80 {
-					break
-				}
-			}
-			m.Of = &AskRequest_PendingBackfills{PendingBackfills: v}
 		case 17:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field JoinedConversations", wireType)

@@ -3,7 +3,6 @@ package removal
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -16,7 +15,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
@@ -54,9 +52,6 @@ func (a *attempt) checkRegions(ctx context.Context) error {
 
 	for i, name := range regions {
 		s := replies[i]
-		if !feature.RegionRemoval.IsIn(s.GetVersion()) {
-			add("%v", feature.RegionRemoval.MissingIn(name))
-		}
 		if s.GetAnswers() {
 			add("%s is not lost: it still responds to %s. Run the command on one of its nodes, without --lost",
 				a.Region, name)
@@ -202,7 +197,7 @@ func (a *attempt) readLogs(ctx context.Context) error {
 // moveUsers moves all users of this region, and completes the moves that were interrupted.
 func (a *attempt) moveUsers(ctx context.Context) error {
 	// This comes before the users are read, so that none is missed.
-	if _, err := a.own.Homes.SetNewUsersHome(ctx, a.To); err != nil {
+	if err := a.own.Homes.SetNewUsersHome(ctx, a.To); err != nil {
 		return err
 	}
 	if err := a.checkRegions(ctx); err != nil { // of two removals that have begun together, at least one sees the other
@@ -466,11 +461,10 @@ func (a *attempt) countLosses(ctx context.Context) error {
 }
 
 // finish has the remaining regions record the removal, so that the region's stop is neither an outage nor downtime in
-// SLO reports. It skips regions whose release can't, because one record is enough.
+// SLO reports.
 func (a *attempt) finish(ctx context.Context) error {
 	for _, name := range a.remaining() {
-		_, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_FINISH})
-		if err != nil && !errors.Is(err, shard.ErrUnsupported) {
+		if _, err := a.ask(ctx, name, &querypb.RemovalRequest{Step: querypb.RemovalRequest_FINISH}); err != nil {
 			return err
 		}
 	}

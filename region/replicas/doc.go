@@ -11,8 +11,8 @@
 //     by the same check as for a move. An empty room therefore keeps its copies.
 //   - Nothing is dropped while any region doesn't respond, is being restored, or lacks content.
 //   - Two regions never rely on each other's copy: see state/replica_grace.go.
-//   - A period starts only once every region has finalized its upgrade. A change of the setting or of the zones never
-//     shortens it. Only DropNow does.
+//   - A period starts only once every region has answered. A change of the setting or of the zones never shortens
+//     it. Only DropNow does.
 //   - A room's deletion reaches the regions that have left its zone, although links send them nothing of the room.
 //
 // # Left to others

@@ -42,7 +42,7 @@ func (r *Replicas) Outside(ctx context.Context, number int) (first []Copy, count
 		}
 
 		c := copyOf(v)
-		c.Kept = r.describePeriod(ctx, v)
+		c.Kept = r.describePeriod(v)
 		first = append(first, c)
 	}
 	return first, count
@@ -51,7 +51,7 @@ func (r *Replicas) Outside(ctx context.Context, number int) (first []Copy, count
 // DropNow drops a room's unneeded replica without waiting for its grace period or, if room is zero, all replicas that
 // are outside their zone. It returns them, including those that have to stay. With isDryRun, it drops nothing.
 func (r *Replicas) DropNow(ctx context.Context, room event.Conv, isDryRun bool) (all []Copy, _ error) {
-	if err := r.checkFinalized(ctx); err != nil {
+	if err := r.cfg.Peers.CheckReachable(ctx); err != nil {
 		return nil, err
 	}
 	if !room.IsZero() {

@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
@@ -91,34 +90,19 @@ func (r *Replicas) Explain(ctx context.Context, v *state.View) string {
 			return "kept because " + err.Error()
 		}
 	}
-	return r.describePeriod(ctx, v)
+	return r.describePeriod(v)
 }
 
 // describePeriod says until when the region keeps an unneeded replica.
-func (r *Replicas) describePeriod(ctx context.Context, v *state.View) string {
+func (r *Replicas) describePeriod(v *state.View) string {
 	until := r.KeptUntil(v)
 	switch {
 	case until.IsZero():
 		return "kept because drop_replicas_after is 0"
 	case r.isDue(v):
 		return "kept until a region with a member confirms that it has all messages"
-	case v.Grace == nil && r.isUpgrading(ctx, v.ID):
-		return "kept until every region has finalized its upgrade, and then for drop_replicas_after"
 	}
 	return "kept until " + until.UTC().Format(TimeFormat)
-}
-
-// isUpgrading reports whether a conversation's shard or another region is known to lack grace periods. Unlike
-// checkFinalized, it waits for no other region.
-func (r *Replicas) isUpgrading(ctx context.Context, conv event.Conv) bool {
-	b, err := r.cfg.Shards.Of(conv).Bootstrap(ctx)
-	isBehind := err == nil && !feature.GracePeriods.IsIn(b.GetInUse())
-	return isBehind || r.cfg.Peers.CheckOthers(feature.GracePeriods) != nil
-}
-
-// checkFinalized returns an error unless all regions are known to support grace periods.
-func (r *Replicas) checkFinalized(ctx context.Context) error {
-	return r.cfg.Peers.Check(ctx, r.cfg.Shards[0], feature.GracePeriods)
 }
 
 // eachPage visits the conversations of a shard that state.Reader.ScanUnneeded finds, a page at a time.

@@ -59,11 +59,11 @@ type sweeper struct {
 	shard  shard.Shard
 	log    *slog.Logger
 
-	nextAt      time.Time     // of the next sweep
-	sweptPeriod time.Duration // the setting during the latest sweep
-	zones       []string      // likewise
-	isFinalized bool          // all regions have confirmed that they support grace periods
-	isPaused    bool          // the current sweep has had to leave work for the next
+	nextAt        time.Time     // of the next sweep
+	sweptPeriod   time.Duration // the setting during the latest sweep
+	zones         []string      // likewise
+	hasReachedAll bool          // every region has answered during this leadership
+	isPaused      bool          // the current sweep has had to leave work for the next
 }
 
 // sweepIfDue sweeps when the time has come, or the configuration has changed.
@@ -122,11 +122,11 @@ func (s *sweeper) sweep(ctx context.Context) (outside []event.Conv, err error) {
 
 // settle does what is due for some conversations.
 func (s *sweeper) settle(ctx context.Context, views []*state.View) error {
-	if !s.isFinalized && !s.isPaused {
-		s.isFinalized = s.checkFinalized(ctx) == nil // status says what an upgrade or a link is waiting for
-		s.isPaused = !s.isFinalized
+	if !s.hasReachedAll && !s.isPaused {
+		s.hasReachedAll = s.cfg.Peers.CheckReachable(ctx) == nil // status says what a link is waiting for
+		s.isPaused = !s.hasReachedAll
 	}
-	if !s.isFinalized {
+	if !s.hasReachedAll {
 		return nil
 	}
 

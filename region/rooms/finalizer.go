@@ -3,7 +3,6 @@ package rooms
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
@@ -149,8 +148,7 @@ type confirmation struct {
 	isComplete bool
 }
 
-// askConfirmation returns a region's confirmation of the current round. A region whose release doesn't support the
-// request counts as having confirmed.
+// askConfirmation returns a region's confirmation of the current round.
 func (f *finalizer) askConfirmation(ctx context.Context, region string) (confirmation, error) {
 	read, err := f.shard.LinkPosition(ctx, region)
 	if err != nil {
@@ -160,9 +158,6 @@ func (f *finalizer) askConfirmation(ctx context.Context, region string) (confirm
 	end := f.round.ends[region]
 	if end.GetOrigin() == "" || !state.SameLog(end.GetOrigin(), read.GetOrigin()) { // it may have been recovered since
 		end, err = f.cfg.Remote.Confirm(ctx, region, f.number, len(f.cfg.Shards), f.round.upto)
-		if errors.Is(err, shard.ErrUnsupported) {
-			return confirmation{isComplete: true}, nil
-		}
 	}
 	return confirmation{end, state.HasReached(read, end)}, err
 }

@@ -43,7 +43,7 @@ type deletion struct {
 }
 
 func newDeletion(t *testing.T) *deletion {
-	shards, other := regiontest.Open(t, 1, func() uint32 { return state.Version }), &otherRegion{}
+	shards, other := regiontest.Open(t, 1, nil), &otherRegion{}
 	bootstrap, err := shards[0].Bootstrap(t.Context())
 	require.NoError(t, err)
 	name := event.RegionOf(bootstrap.GetOrigin())
@@ -88,12 +88,6 @@ func TestDeletionIsFinalOnceTheConfirmingLogIsReplicated(t *testing.T) {
 	require.False(t, d.isFinalAfter(0), "a withdrawal may be among the rows")
 	d.other.end = &logpb.LinkPosition{Origin: otherOrigin, Row: 9} // a busy region is always ahead
 	d.replicate(&logpb.ReplicationBatch{Origin: otherOrigin, Upto: 7})
-	require.True(t, d.isFinalAfter(0))
-}
-
-func TestEarlierReleaseCountsAsConfirmed(t *testing.T) {
-	d := newDeletion(t)
-	d.other.err = shard.ErrUnsupported
 	require.True(t, d.isFinalAfter(0))
 }
 

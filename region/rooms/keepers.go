@@ -21,8 +21,7 @@ type copyCheck struct {
 // isRequired reports whether the keeper's copy can't be trusted without the answer.
 func (c copyCheck) isRequired() bool { return slices.Contains(c.room.GetOtherRegions(), c.region) }
 
-// isContradictedBy reports whether an answer shows that the keeper has missed something. An earlier release reports
-// only its members.
+// isContradictedBy reports whether an answer shows that the keeper has missed something.
 func (c copyCheck) isContradictedBy(answer *logpb.ListedRooms) bool {
 	hasLaterEvents := !logpb.ToCursor(c.room.GetHeads()).Covers(logpb.ToCursor(answer.GetHeads()))
 	return hasLaterEvents || slices.ContainsFunc(answer.GetRooms(), isLive)

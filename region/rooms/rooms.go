@@ -46,10 +46,6 @@ func New(cfg Config) *Rooms { return &Rooms{cfg} }
 
 // Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
 func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
-	if err := r.cfg.Peers.Check(ctx, r.cfg.Shards.Of(conv), feature.PublicRooms); err != nil {
-		return err
-	}
-
 	room, err := r.locate(ctx, logpb.RoomsQuery_PUBLIC, conv)
 	if err != nil {
 		return err
@@ -74,7 +70,7 @@ func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string)
 }
 
 func (r *Rooms) administer(ctx context.Context, conv event.Conv, change *logpb.ConversationChange) error {
-	needed := feature.RoomManagement.WithSettings(change.GetSettings()...)
+	needed := feature.RoomSettings(change.GetSettings()...)
 	if err := r.cfg.Peers.Check(ctx, r.cfg.Shards.Of(conv), needed); err != nil {
 		return err
 	}

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"errors"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/querypb"
@@ -10,11 +9,7 @@ import (
 
 // Account returns a user's account: see state.IsDeactivated. Every shard has it.
 func (s Shard) Account(ctx context.Context, user string) (*logpb.Account, error) {
-	a, err := accountQuery.ask(ctx, s, user)
-	if errors.Is(err, ErrUnsupported) { // the leader runs an earlier version, which deactivates nobody
-		return &logpb.Account{User: user}, nil
-	}
-	return a, err
+	return accountQuery.ask(ctx, s, user)
 }
 
 var accountQuery = register(query[string, *logpb.Account]{
@@ -48,11 +43,10 @@ var revocationQuery = register(query[*logpb.Revocation, *logpb.Revocation]{
 	encodeRequest: func(x *logpb.Revocation) *request {
 		return &request{Of: &querypb.AskRequest_Revocation{Revocation: x}}
 	},
-	decodeRequest:      field((*request).GetRevocation),
-	read:               leader.RevocationInForce,
-	encodeReply:        func(x *logpb.Revocation) *reply { return &reply{Revocation: x} },
-	decodeReply:        field((*reply).GetRevocation),
-	emptyIfUnsupported: true,
+	decodeRequest: field((*request).GetRevocation),
+	read:          leader.RevocationInForce,
+	encodeReply:   func(x *logpb.Revocation) *reply { return &reply{Revocation: x} },
+	decodeReply:   field((*reply).GetRevocation),
 })
 
 // Bots returns the bots of a user, including removed ones, sorted by name.
@@ -77,9 +71,8 @@ var bindingsQuery = register(query[*logpb.BindingsQuery, []*logpb.Binding]{
 	encodeRequest: func(q *logpb.BindingsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Bindings{Bindings: q}}
 	},
-	decodeRequest:      field((*request).GetBindings),
-	read:               leader.Bindings,
-	encodeReply:        func(found []*logpb.Binding) *reply { return &reply{Bindings: found} },
-	decodeReply:        field((*reply).GetBindings),
-	emptyIfUnsupported: true,
+	decodeRequest: field((*request).GetBindings),
+	read:          leader.Bindings,
+	encodeReply:   func(found []*logpb.Binding) *reply { return &reply{Bindings: found} },
+	decodeReply:   field((*reply).GetBindings),
 })

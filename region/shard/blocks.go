@@ -29,9 +29,8 @@ var blocksQuery = register(query[*querypb.BlocksQuery, []state.Block]{
 		}
 		return l.BlocksAmong(toBlocks(q.GetAmong()))
 	},
-	encodeReply:        func(blocks []state.Block) *reply { return &reply{Blocks: fromBlocks(blocks)} },
-	decodeReply:        func(a *reply) ([]state.Block, error) { return toBlocks(a.GetBlocks()), nil },
-	emptyIfUnsupported: true, // notifications must continue while a region's nodes are upgraded
+	encodeReply: func(blocks []state.Block) *reply { return &reply{Blocks: fromBlocks(blocks)} },
+	decodeReply: func(a *reply) ([]state.Block, error) { return toBlocks(a.GetBlocks()), nil },
 })
 
 func fromBlocks(blocks []state.Block) (encoded []*querypb.Block) {

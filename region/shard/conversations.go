@@ -11,17 +11,12 @@ import (
 
 // Conversation returns a conversation, or nil if the shard does not have it.
 func (s Shard) Conversation(ctx context.Context, conv event.Conv) (*state.View, error) {
-	found, err := conversationQuery.ask(ctx, s, conversationArgs{conv: conv})
-	return found.view, err
+	return conversationQuery.ask(ctx, s, conversationArgs{conv: conv})
 }
 
 // View returns a conversation as one of its members sees it. It returns nil for other users.
 func (s Shard) View(ctx context.Context, conv event.Conv, user string) (*state.View, error) {
-	found, err := conversationQuery.ask(ctx, s, conversationArgs{conv: conv, user: user, asMember: true})
-	if found.view != nil && !found.asMember { // the leader runs an earlier version, which omits the read mark
-		found.view.Read, err = s.ReadUpTo(ctx, conv, user)
-	}
-	return found.view, err
+	return conversationQuery.ask(ctx, s, conversationArgs{conv: conv, user: user, asMember: true})
 }
 
 type conversationArgs struct {
@@ -30,12 +25,7 @@ type conversationArgs struct {
 	asMember bool // read the conversation as user sees it
 }
 
-type conversationResult struct {
-	view     *state.View
-	asMember bool // the leader has honored conversationArgs.asMember
-}
-
-var conversationQuery = register(query[conversationArgs, conversationResult]{
+var conversationQuery = register(query[conversationArgs, *state.View]{
 	isBulk: true,
 	encodeRequest: func(q conversationArgs) *request {
 		return &request{Of: &querypb.AskRequest_Conversation{Conversation: q.conv[:]}, Member: q.user}
@@ -43,19 +33,16 @@ var conversationQuery = register(query[conversationArgs, conversationResult]{
 	decodeRequest: func(r *request) (conversationArgs, error) {
 		return conversationArgs{ToConv(r.GetConversation()), r.GetMember(), r.GetMember() != ""}, nil
 	},
-	read: func(l leader, q conversationArgs) (found conversationResult, err error) {
-		found.asMember = q.asMember
+	read: func(l leader, q conversationArgs) (*state.View, error) {
 		if q.asMember {
-			found.view, err = l.View(q.conv, q.user)
-		} else {
-			found.view, err = l.Conversation(q.conv)
+			return l.View(q.conv, q.user)
 		}
-		return found, err
+		return l.Conversation(q.conv)
 	},
-	encodeReply: func(c conversationResult) *reply { return &reply{Views: querypb.FromViews([]*state.View{c.view})} },
-	decodeReply: func(a *reply) (conversationResult, error) {
+	encodeReply: func(v *state.View) *reply { return &reply{Views: querypb.FromViews([]*state.View{v})} },
+	decodeReply: func(a *reply) (*state.View, error) {
 		views, err := querypb.ToViews(a.GetViews())
-		return conversationResult{first(views), a.GetMembershipChecked()}, err
+		return first(views), err
 	},
 })
 
@@ -154,8 +141,7 @@ func (s Shard) MembersWithReceipts(
 	return membersQuery.ask(ctx, s, membersArgs{conv, user, afterUser, limit, maxMembers, nil})
 }
 
-// MembersAmong returns those of some users who are members, in the same order. A leader of an earlier version returns
-// the first page of all members instead, which has More if the result may be incomplete.
+// MembersAmong returns those of some users who are members, in the same order.
 func (s Shard) MembersAmong(ctx context.Context, conv event.Conv, user string, among []string) (Members, error) {
 	return membersQuery.ask(ctx, s, membersArgs{conv: conv, user: user, limit: len(among), among: among})
 }

@@ -108,7 +108,6 @@ func examples(f *fixture) []example {
 		call(shard.Shard.DeletedFiles, 10),
 
 		call(shard.Shard.ConversationSnapshot, f.room),
-		call(shard.Shard.PendingBackfills, 10),
 		call(shard.Shard.Reconcile, "bb", []byte(nil)),
 		call(shard.Shard.StoredZones),
 		call(shard.Shard.Retention, &logpb.RetentionQuery{Limit: 1, CountBefore: event.MaxTS}),
@@ -252,22 +251,12 @@ func flatten(path string, v reflect.Value) (lines []string) {
 	return lines
 }
 
-// earlierLeader is the client of a leader that predates the membership query.
-type earlierLeader struct{ shard.Shard }
-
-func (s earlierLeader) Query(ctx context.Context, q shard.Query) error {
-	if q.Request().GetMembership() != nil {
-		return shard.ErrUnsupported
-	}
-	return s.Shard.Query(ctx, q)
-}
-
-func TestMembershipIsCheckedByLeadersOfAllVersions(t *testing.T) {
+func TestCheckMemberNamesAConversationWithoutTheUser(t *testing.T) {
 	f := newFixture(t)
 	unknown := event.NewRoom()
-	for _, shards := range []shard.Set{{f.shard}, {{Client: earlierLeader{f.shard}}}} {
-		require.NoError(t, shards.CheckMember(t.Context(), "ben", f.room))
-		require.Equal(t, state.NotMember(unknown), shards.CheckMember(t.Context(), "ben", f.room, unknown))
-		require.Equal(t, state.NotMember(f.room), shards.CheckMember(t.Context(), "outsider", f.room))
-	}
+	shards := shard.Set{f.shard}
+
+	require.NoError(t, shards.CheckMember(t.Context(), "ben", f.room))
+	require.Equal(t, state.NotMember(unknown), shards.CheckMember(t.Context(), "ben", f.room, unknown))
+	require.Equal(t, state.NotMember(f.room), shards.CheckMember(t.Context(), "outsider", f.room))
 }

@@ -16,9 +16,8 @@ var keysInUseQuery = register(query[noArgs, *logpb.KeysInUse]{
 	encodeRequest: func(noArgs) *request {
 		return &request{Of: &querypb.AskRequest_KeysInUse{KeysInUse: true}}
 	},
-	decodeRequest:      decodeNoArgs,
-	read:               func(l leader, _ noArgs) (*logpb.KeysInUse, error) { return l.KeysInUse() },
-	encodeReply:        func(keys *logpb.KeysInUse) *reply { return &reply{KeysInUse: keys} },
-	decodeReply:        field((*reply).GetKeysInUse),
-	emptyIfUnsupported: true,
+	decodeRequest: decodeNoArgs,
+	read:          func(l leader, _ noArgs) (*logpb.KeysInUse, error) { return l.KeysInUse() },
+	encodeReply:   func(keys *logpb.KeysInUse) *reply { return &reply{KeysInUse: keys} },
+	decodeReply:   field((*reply).GetKeysInUse),
 })

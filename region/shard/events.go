@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -51,16 +50,12 @@ type Page struct {
 	// replies.
 	ReplyCounts []uint32
 
-	inThread bool // the leader has honored state.Query.Thread
+	inThread bool // the query has a thread; 1.3.0 needs it in the reply
 }
 
 // Page returns a page of the events that the shard has. It fails if q.Member is set and is not a member.
 func (s Shard) Page(ctx context.Context, conv event.Conv, q state.Query) (Page, error) {
-	page, err := pageQuery.ask(ctx, s, pageArgs{conv, q})
-	if err == nil && !q.Thread.IsZero() && !page.inThread {
-		return Page{}, fmt.Errorf("%w: the shard's leader runs an older version without threads", ErrUnavailable)
-	}
-	return page, err
+	return pageQuery.ask(ctx, s, pageArgs{conv, q})
 }
 
 type pageArgs struct {
@@ -126,7 +121,7 @@ var pageQuery = register(query[pageArgs, Page]{
 	},
 	decodeReply: func(a *reply) (Page, error) {
 		events, err := decodeEvents(a)
-		return Page{Events: events, More: a.GetMore(), ReplyCounts: a.GetReplies(), inThread: a.GetInThread()}, err
+		return Page{Events: events, More: a.GetMore(), ReplyCounts: a.GetReplies()}, err
 	},
 	memberOf: func(q pageArgs) event.Conv { return q.conv },
 })

@@ -17,9 +17,8 @@ var invitationsQuery = register(query[event.Conv, []*logpb.Invitation]{
 	encodeRequest: func(conv event.Conv) *request {
 		return &request{Of: &querypb.AskRequest_Invitations{Invitations: conv[:]}}
 	},
-	decodeRequest:      func(r *request) (event.Conv, error) { return ToConv(r.GetInvitations()), nil },
-	read:               leader.Invitations,
-	encodeReply:        func(all []*logpb.Invitation) *reply { return &reply{Invitations: all} },
-	decodeReply:        field((*reply).GetInvitations),
-	emptyIfUnsupported: true,
+	decodeRequest: func(r *request) (event.Conv, error) { return ToConv(r.GetInvitations()), nil },
+	read:          leader.Invitations,
+	encodeReply:   func(all []*logpb.Invitation) *reply { return &reply{Invitations: all} },
+	decodeReply:   field((*reply).GetInvitations),
 })

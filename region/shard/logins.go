@@ -30,9 +30,8 @@ var loginsQuery = register(query[*logpb.LoginsQuery, *logpb.Logins]{
 	encodeRequest: func(q *logpb.LoginsQuery) *request {
 		return &request{Of: &querypb.AskRequest_Logins{Logins: q}}
 	},
-	decodeRequest:      field((*request).GetLogins),
-	read:               leader.Logins,
-	encodeReply:        func(found *logpb.Logins) *reply { return &reply{Logins: found} },
-	decodeReply:        field((*reply).GetLogins),
-	emptyIfUnsupported: true,
+	decodeRequest: field((*request).GetLogins),
+	read:          leader.Logins,
+	encodeReply:   func(found *logpb.Logins) *reply { return &reply{Logins: found} },
+	decodeReply:   field((*reply).GetLogins),
 })

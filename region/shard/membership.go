@@ -41,21 +41,7 @@ func (s Shard) ConversationsWithout(ctx context.Context, user string, convs []ev
 	for _, conv := range convs {
 		q.Convs = append(q.Convs, conv[:])
 	}
-	missing, err := membershipQuery.ask(ctx, s, q)
-	if !errors.Is(err, ErrUnsupported) {
-		return missing, err
-	}
-
-	for _, conv := range convs { // the leader runs an earlier version
-		view, err := s.View(ctx, conv, user)
-		if err != nil {
-			return nil, err
-		}
-		if view == nil {
-			missing = append(missing, conv)
-		}
-	}
-	return missing, nil
+	return membershipQuery.ask(ctx, s, q)
 }
 
 // membershipQuery isn't bulk, so that a read that is complete doesn't queue again.

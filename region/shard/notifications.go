@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"errors"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/querypb"
@@ -12,9 +11,6 @@ import (
 // settings.
 func (s Shard) Notifications(ctx context.Context, users []string) ([]*logpb.NotificationSettings, error) {
 	found, err := notificationsQuery.ask(ctx, s, &querypb.NotificationsQuery{Users: users})
-	if errors.Is(err, ErrUnsupported) { // the leader runs an earlier version, which has no settings
-		return nil, nil
-	}
 	return found.settings, err
 }
 

@@ -3,7 +3,6 @@ package shard
 import (
 	"cmp"
 	"context"
-	"errors"
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -50,11 +49,7 @@ const limitHolderTimeout = time.Second
 
 // MayCreateBots reports whether no person's name starts like the names of a user's bots.
 func (s Shard) MayCreateBots(ctx context.Context, user string) (bool, error) {
-	mayCreate, err := mayCreateBotsQuery.ask(ctx, s, user)
-	if errors.Is(err, ErrUnsupported) { // the leader runs an earlier version, which knows no such people
-		return true, nil
-	}
-	return mayCreate, err
+	return mayCreateBotsQuery.ask(ctx, s, user)
 }
 
 var mayCreateBotsQuery = register(query[string, bool]{

@@ -16,9 +16,8 @@ var placementQuery = register(query[noArgs, *logpb.Placement]{
 	encodeRequest: func(noArgs) *request {
 		return &request{Of: &querypb.AskRequest_Placement{Placement: true}}
 	},
-	decodeRequest:      decodeNoArgs,
-	read:               func(l leader, _ noArgs) (*logpb.Placement, error) { return l.Placement() },
-	encodeReply:        func(table *logpb.Placement) *reply { return &reply{Placement: table} },
-	decodeReply:        field((*reply).GetPlacement),
-	emptyIfUnsupported: true,
+	decodeRequest: decodeNoArgs,
+	read:          func(l leader, _ noArgs) (*logpb.Placement, error) { return l.Placement() },
+	encodeReply:   func(table *logpb.Placement) *reply { return &reply{Placement: table} },
+	decodeReply:   field((*reply).GetPlacement),
 })

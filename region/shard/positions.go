@@ -7,7 +7,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/querypb"
 )
 
@@ -68,12 +67,8 @@ func (s Shard) CheckPosition(ctx context.Context, b *logpb.Bootstrap, x *logpb.P
 	if r := b.GetRollback(); r != nil {
 		return RollbackError(r)
 	}
-
-	switch isEarlier := !feature.RollbackDetection.IsIn(b.GetInUse()); {
-	case !state.SameLog(x.GetOrigin(), b.GetOrigin()), isEarlier && x.GetTenure() == 0:
+	if !state.SameLog(x.GetOrigin(), b.GetOrigin()) {
 		return nil
-	case isEarlier: // only a rollback lowers the version. This log can't record that, so it refuses each reader
-		return RollbackError(&logpb.Rollback{Reader: x.GetReader()})
 	}
 
 	result, err := s.AppendSync(ctx, &logpb.Command{CheckPosition: x})
@@ -174,11 +169,10 @@ var readPositionsQuery = register(query[noArgs, []*logpb.Pos]{
 	encodeRequest: func(noArgs) *request {
 		return &request{Of: &querypb.AskRequest_ReadPositions{ReadPositions: true}}
 	},
-	decodeRequest:      decodeNoArgs,
-	read:               func(l leader, _ noArgs) ([]*logpb.Pos, error) { return l.ReadPositions() },
-	encodeReply:        func(positions []*logpb.Pos) *reply { return &reply{ReadPositions: positions} },
-	decodeReply:        field((*reply).GetReadPositions),
-	emptyIfUnsupported: true,
+	decodeRequest: decodeNoArgs,
+	read:          func(l leader, _ noArgs) ([]*logpb.Pos, error) { return l.ReadPositions() },
+	encodeReply:   func(positions []*logpb.Pos) *reply { return &reply{ReadPositions: positions} },
+	decodeReply:   field((*reply).GetReadPositions),
 })
 
 // Confirmation is how far a shard had replicated another region's log, and written its own, at one moment.
@@ -191,14 +185,7 @@ type Confirmation struct {
 
 // Confirmation returns the shard's LinkPosition for a region, and the position at which that region has caught up.
 func (s Shard) Confirmation(ctx context.Context, region string) (Confirmation, error) {
-	c, err := confirmationQuery.ask(ctx, s, region)
-	if !errors.Is(err, ErrUnsupported) {
-		return c, err
-	}
-	if c.Read, err = s.LinkPosition(ctx, region); err == nil { // a leader that predates the query reports every row
-		c.LastRow, err = s.LastRow(ctx)
-	}
-	return c, err
+	return confirmationQuery.ask(ctx, s, region)
 }
 
 var confirmationQuery = register(query[string, Confirmation]{

@@ -42,5 +42,4 @@ var profilesQuery = register(query[*querypb.ProfilesQuery, FoundProfiles]{
 	decodeReply: func(r *reply) (FoundProfiles, error) {
 		return FoundProfiles{Profiles: r.GetProfiles(), More: r.GetMore()}, nil
 	},
-	emptyIfUnsupported: true,
 })

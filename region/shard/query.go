@@ -23,7 +23,7 @@ type (
 // query defines a read of the leader's state, with arguments A and result R. If this node leads the shard, only read
 // is called. Otherwise the five functions are called in the order in which they are listed.
 //
-// Nodes of earlier releases are peers during an upgrade, so the encoding of a released query must not change.
+// Nodes of the previous release are peers during an upgrade, so the encoding of a released query must not change.
 type query[A, R any] struct {
 	encodeRequest func(A) *request           // on the caller's node
 	decodeRequest func(*request) (A, error)  // on the leader's node
@@ -33,9 +33,6 @@ type query[A, R any] struct {
 
 	// memberOf is set if read rejects users who are not members of a conversation. It returns that conversation.
 	memberOf func(A) event.Conv
-	// emptyIfUnsupported means that a leader that predates the query has no such data, so the result is the zero value
-	// instead of ErrUnsupported.
-	emptyIfUnsupported bool
 	// isBulk means that read may go through many keys for a client: see WithReader.
 	isBulk bool
 }
@@ -83,15 +80,10 @@ func (q *query[A, R]) ask(ctx context.Context, s Shard, args A) (result R, err e
 	if !isAnswered {
 		err = s.Query(ctx, c)
 	}
-
-	switch {
-	case err == nil:
-		return c.result, nil
-	case q.emptyIfUnsupported && errors.Is(err, ErrUnsupported):
-		return result, nil
-	default:
+	if err != nil {
 		return result, err
 	}
+	return c.result, nil
 }
 
 func (q *query[A, R]) answer(ctx context.Context, s Shard, r *request) (*reply, error) {

@@ -43,22 +43,6 @@ func (s Shard) DropReplica(ctx context.Context, drop *logpb.DropReplica) error {
 	return nil
 }
 
-// PendingBackfills returns at most limit conversations whose events below the history start are to be copied here.
-// Nodes of earlier releases send this query.
-func (s Shard) PendingBackfills(ctx context.Context, limit int) ([]event.Conv, error) {
-	return pendingBackfillsQuery.ask(ctx, s, limit)
-}
-
-var pendingBackfillsQuery = register(query[int, []event.Conv]{
-	encodeRequest: func(limit int) *request {
-		return &request{Of: &querypb.AskRequest_PendingBackfills{PendingBackfills: toUint32(limit)}}
-	},
-	decodeRequest: func(r *request) (int, error) { return int(r.GetPendingBackfills()), nil },
-	read:          leader.PendingBackfills,
-	encodeReply:   encodeConvs,
-	decodeReply:   decodeConvs,
-})
-
 // Reconcile returns a page of the state that another region must compare with its own, starting at start. next is the
 // start of the next page, or nil at the end.
 func (s Shard) Reconcile(

@@ -16,9 +16,8 @@ var retentionQuery = register(query[*logpb.RetentionQuery, *logpb.RetentionReply
 	encodeRequest: func(q *logpb.RetentionQuery) *request {
 		return &request{Of: &querypb.AskRequest_Retention{Retention: q}}
 	},
-	decodeRequest:      field((*request).GetRetention),
-	read:               leader.Retention,
-	encodeReply:        func(x *logpb.RetentionReply) *reply { return &reply{Retention: x} },
-	decodeReply:        field((*reply).GetRetention),
-	emptyIfUnsupported: true,
+	decodeRequest: field((*request).GetRetention),
+	read:          leader.Retention,
+	encodeReply:   func(x *logpb.RetentionReply) *reply { return &reply{Retention: x} },
+	decodeReply:   field((*reply).GetRetention),
 })

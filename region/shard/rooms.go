@@ -13,11 +13,10 @@ func (s Shard) Rooms(ctx context.Context, q *logpb.RoomsQuery) (*logpb.ListedRoo
 }
 
 var roomsQuery = register(query[*logpb.RoomsQuery, *logpb.ListedRooms]{
-	isBulk:             true,
-	encodeRequest:      func(q *logpb.RoomsQuery) *request { return &request{Of: &querypb.AskRequest_Rooms{Rooms: q}} },
-	decodeRequest:      field((*request).GetRooms),
-	read:               leader.Rooms,
-	encodeReply:        func(page *logpb.ListedRooms) *reply { return &reply{Rooms: page} },
-	decodeReply:        field((*reply).GetRooms),
-	emptyIfUnsupported: true,
+	isBulk:        true,
+	encodeRequest: func(q *logpb.RoomsQuery) *request { return &request{Of: &querypb.AskRequest_Rooms{Rooms: q}} },
+	decodeRequest: field((*request).GetRooms),
+	read:          leader.Rooms,
+	encodeReply:   func(page *logpb.ListedRooms) *reply { return &reply{Rooms: page} },
+	decodeReply:   field((*reply).GetRooms),
 })

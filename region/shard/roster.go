@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"errors"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/querypb"
@@ -10,13 +9,7 @@ import (
 
 // Roster returns what the shard knows about the existence of regions. Only the first shard has their records.
 func (s Shard) Roster(ctx context.Context) (*logpb.Roster, error) {
-	roster, err := rosterQuery.ask(ctx, s, noArgs{})
-	if !errors.Is(err, ErrUnsupported) {
-		return roster, err
-	}
-
-	b, err := s.Bootstrap(ctx) // a leader that predates the query has no records
-	return &logpb.Roster{Lost: b.GetRemovedRegions(), Version: b.GetInUse()}, err
+	return rosterQuery.ask(ctx, s, noArgs{})
 }
 
 var rosterQuery = register(query[noArgs, *logpb.Roster]{

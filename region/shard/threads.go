@@ -58,7 +58,6 @@ var threadMarksQuery = register(query[messagesArgs, state.ThreadMarks]{
 		}
 		return marks, nil
 	},
-	emptyIfUnsupported: true,
 })
 
 // FollowedRoots returns the roots of the threads that a user follows in a conversation. A non-member has none.

@@ -17,11 +17,10 @@ var storedZonesQuery = register(query[noArgs, []*logpb.Zone]{
 	encodeRequest: func(noArgs) *request {
 		return &request{Of: &querypb.AskRequest_StoredZones{StoredZones: true}}
 	},
-	decodeRequest:      decodeNoArgs,
-	read:               func(l leader, _ noArgs) ([]*logpb.Zone, error) { return l.StoredZones() },
-	encodeReply:        func(zones []*logpb.Zone) *reply { return &reply{Zones: zones} },
-	decodeReply:        field((*reply).GetZones),
-	emptyIfUnsupported: true,
+	decodeRequest: decodeNoArgs,
+	read:          func(l leader, _ noArgs) ([]*logpb.Zone, error) { return l.StoredZones() },
+	encodeReply:   func(zones []*logpb.Zone) *reply { return &reply{Zones: zones} },
+	decodeReply:   field((*reply).GetZones),
 })
 
 // CheckStorage returns a *storage.OutsideError if the shard has pinned rooms that a place may not hold. The answer

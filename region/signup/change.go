@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -109,9 +108,6 @@ func addEarlyProfiles(ctx context.Context, sh shard.Shard) error {
 func (a *Agreement) survey(
 	ctx context.Context, number int, b *logpb.Bootstrap, list []string,
 ) (map[string]*logpb.SignUpReply, error) {
-	if !feature.SignUpRule.IsIn(b.GetInUse()) {
-		return nil, feature.SignUpRule.MissingIn(a.name)
-	}
 	linked := a.linked()
 	if len(list) > 0 && !slices.Equal(list, linked) {
 		return nil, errors.New("links has just changed")
@@ -154,8 +150,6 @@ func checkUnlinked(rule *logpb.SignUpRule, linked []string) error {
 // checkReply returns an error unless a region lets a shard take its next step toward a list.
 func checkReply(region string, reply *logpb.SignUpReply, list []string, isSecondStep bool) error {
 	switch theirs := reply.GetConfigured(); {
-	case !feature.SignUpRule.IsIn(reply.GetVersion()):
-		return feature.SignUpRule.MissingIn(region)
 	case isSecondStep && slices.Equal(reply.GetNext(), list):
 		return nil
 	case len(theirs) == 0 && len(list) > 0:
@@ -176,14 +170,11 @@ func (a *Agreement) ask(ctx context.Context, region string, number int) (*logpb.
 	ctx, cancel := progress.WithTimeout(ctx, askTimeout)
 	defer cancel()
 
-	switch reply, err := a.remote.SignUp(ctx, region, number); {
-	case errors.Is(err, shard.ErrUnsupported):
-		return nil, feature.SignUpRule.MissingIn(region)
-	case err != nil:
+	reply, err := a.remote.SignUp(ctx, region, number)
+	if err != nil {
 		return nil, fmt.Errorf("%s doesn't respond: %w", region, err)
-	default:
-		return reply, nil
 	}
+	return reply, nil
 }
 
 // Answer tells another region where one of this region's shards stands.

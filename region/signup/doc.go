@@ -26,7 +26,7 @@
 // (state/account_sign_up.go). In the second, it copies the accounts, profiles and bindings of the other regions.
 //
 //   - A region that doesn't vote still grants reservations. So a registration that reaches every region succeeds during
-//     a change, and with regions of earlier versions.
+//     a change.
 //   - An added region may create users until it has prepared. Until it is on the list, a registration therefore needs
 //     that region as well as the majority.
 //   - A removed region can't prepare. A change goes ahead without such regions only if they aren't a majority of the

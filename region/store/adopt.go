@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 )
 
@@ -50,9 +49,6 @@ func (s *Store) Adopt(ctx context.Context, isDryRun bool) (Adoption, error) {
 	m, err := c.awaitSilence(ctx)
 	if err != nil || m == nil {
 		return Adoption{IsOwn: err == nil}, err
-	}
-	if !m.log.canRecord && !m.log.mayAdopt {
-		return Adoption{}, feature.OwnPartition.MissingIn(s.cfg.Region)
 	}
 
 	var want int

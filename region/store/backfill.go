@@ -14,14 +14,13 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
-// From entry version 8 on, the commit log owns the region's partition: the database gets an event only through the log,
-// which also serves, deletes and expires it. Package history backfills a replica that began late.
+// The commit log owns the region's partition: the database gets an event only through the log, which also serves,
+// deletes and expires it. Package history backfills a replica that began late.
 //
-// Earlier versions copied such events straight into the partition (older.go). A sweep finds the rows that they have
-// left, even in former replicas, and brings them into the log. That applies the deletions that the rows have missed.
+// Earlier versions copied such events straight into the partition. A sweep finds the rows that they have left, even in
+// former replicas, and brings them into the log. That applies the deletions that the rows have missed.
 
 // IsReady implements history.Database.
 func (s *Store) IsReady(shard int) bool {
@@ -29,17 +28,8 @@ func (s *Store) IsReady(shard int) bool {
 	return writers != nil && (*writers)[shard].isReady.Load()
 }
 
-// leaveToLog removes the work on older events from some changes, if the log owns the partition. Only the deletions of
-// rows that the log has yet to take over remain.
+// leaveToLog removes the deletions of older events from some changes, unless the log has yet to take over their rows.
 func (w *writer) leaveToLog(ctx context.Context, c *changes) error {
-	if len(c.withOlderEvents)+len(c.withDeletions) == 0 {
-		return nil
-	}
-	if isOwned, err := w.isOwnedByLog(ctx); err != nil || !isOwned {
-		return err
-	}
-
-	c.withOlderEvents = nil // each event has a row of its own, or copyState has listed its conversation
 	var withOlderRows []event.Conv
 	for _, conv := range c.withDeletions {
 		view, err := w.shard.Conversation(ctx, conv)
@@ -57,11 +47,6 @@ func (w *writer) leaveToLog(ctx context.Context, c *changes) error {
 
 	c.withDeletions = withOlderRows
 	return nil
-}
-
-// isOwnedByLog reports whether older events reach the partition through the log.
-func (w *writer) isOwnedByLog(ctx context.Context) (bool, error) {
-	return w.region.Peers.Has(ctx, w.shard, feature.DatabaseBackfill)
 }
 
 // Examine implements history.Database.

@@ -38,8 +38,7 @@ func (r *movingReplica) eventsRead() int {
 func TestDeletingAnOlderMessageReadsFewRows(t *testing.T) {
 	t.Parallel()
 	const older = 2000
-	rowsRead := func(version uint32) int {
-		r := newMovingReplica(t, version, older)
+	rowsRead := func(r *movingReplica) int {
 		r.stopStore()
 		before := r.eventsRead()
 
@@ -51,12 +50,13 @@ func TestDeletingAnOlderMessageReadsFewRows(t *testing.T) {
 		after := r.eventsRead()
 
 		require.Equal(t, []string{"7"}, rows(t, r.url, "SELECT seq::text FROM events WHERE kind = 'message' AND text = ''"))
-		t.Logf("version %d reads %d rows", version, after-before)
 		return after - before
 	}
 
-	require.Greater(t, rowsRead(state.VersionDatabaseBackfill-1), older, "the count works")
-	require.Less(t, rowsRead(state.Version), 20)
+	partial := newPartialReplica(t, older)
+	partial.copyAsBefore(partial.store, partial.others.said[:older])
+	require.Greater(t, rowsRead(partial), older, "the count works")
+	require.Less(t, rowsRead(newMovingReplica(t, older)), 20)
 }
 
 // newLateReplica returns a replica that lacks its only message. Its store is open, but doesn't write yet.
@@ -81,13 +81,13 @@ func (r *movingReplica) runBackfills() {
 func (r *movingReplica) awaitBackfills(shard, want int) {
 	require.Eventually(r.t, func() bool {
 		s := r.History.Backfills(r.t.Context(), shard)
-		return s.FillsAll && s.Pending() == want
+		return s.IsKnown && s.Pending() == want
 	}, time.Minute, time.Millisecond)
 }
 
 func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	shard := r.conv.Shard(len(r.Shards()))
 	r.runBackfills()
 	r.awaitBackfills(shard, 0)
@@ -101,7 +101,7 @@ func TestSweepDoesNotLookForTheEventsOfADroppedReplica(t *testing.T) {
 
 func TestSweepStartsAgainAfterARestoreButNotAfterAnError(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	w := (*r.store.writers.Load())[r.conv.Shard(len(r.Shards()))]
 	r.runBackfills()
 	r.awaitBackfills(w.number, 0)
@@ -130,7 +130,7 @@ func TestNewAndReturningReplicasAreCopiedOnlyThroughTheLog(t *testing.T) {
 	rows(t, r.url, "CREATE TRIGGER list AFTER INSERT ON older FOR EACH ROW EXECUTE FUNCTION list()")
 	requireCopied := func() {
 		r.written(r.store)
-		r.backfill()
+		r.backfill(r.conv)
 		r.written(r.store)
 		r.requireWhole()
 		require.Empty(t, rows(t, r.url, "SELECT conv FROM listed"))

@@ -27,9 +27,8 @@ type changes struct {
 	members map[memberID]*event.Member // nil for a user who has left
 	marks   map[memberID]event.Cursor  // read marks
 	// Conversations with all their members in members: any others in the database have left.
-	withAllMembers  []event.Conv
-	withOlderEvents []event.Conv // conversations with events from before the region had a replica
-	dropped         []event.Conv // conversations to delete, before the other changes are written
+	withAllMembers []event.Conv
+	dropped        []event.Conv // conversations to delete, before the other changes are written
 	// Conversations with deletions of events that were copied from other regions, for which the log has no rows.
 	withDeletions []event.Conv
 	homes         map[string]*logpb.UserHome
@@ -135,9 +134,6 @@ func (c *changes) changeMembers(
 	}
 	hasOlderEvents := view != nil && len(view.HistoryStart) > 0 // another region had a replica before this one
 	isNewReplica := e == nil || (hasOlderEvents && view.HistoryStart.Covers(info.Head))
-	if hasOlderEvents && isNewReplica && !slices.Contains(c.withOlderEvents, conv) {
-		c.withOlderEvents = append(c.withOlderEvents, conv)
-	}
 	if isNewReplica || e.Kind == event.KindSetting { // changeRoom finds no roles while a room is hidden
 		return c.addAllMembers(ctx, shard, conv)
 	}
@@ -235,10 +231,7 @@ func (c *changes) dropReplica(conv event.Conv) {
 	maps.DeleteFunc(c.events, func(id eventID, _ *event.Event) bool { return id.conv == conv })
 	maps.DeleteFunc(c.members, func(id memberID, _ *event.Member) bool { return id.conv == conv })
 	maps.DeleteFunc(c.marks, func(id memberID, _ event.Cursor) bool { return id.conv == conv })
-
-	isSame := func(other event.Conv) bool { return other == conv }
-	c.withAllMembers = slices.DeleteFunc(c.withAllMembers, isSame)
-	c.withOlderEvents = slices.DeleteFunc(c.withOlderEvents, isSame)
+	c.withAllMembers = slices.DeleteFunc(c.withAllMembers, func(other event.Conv) bool { return other == conv })
 }
 
 // addReadMarks adds read marks of a conversation.

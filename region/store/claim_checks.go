@@ -254,7 +254,7 @@ func (c *claimChecker) take(
 			return err
 		}
 	}
-	if !log.canRecord || log.partition.GetId() == id {
+	if log.partition.GetId() == id {
 		return nil
 	}
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -21,7 +20,6 @@ import (
 //   - A log that was founded with a database may be a region's recovery without a backup. It adopts the first partition
 //     that it reaches.
 //   - Any other log adopts only an empty partition, and only if it has never had one.
-//   - A log can't record an ID before its upgrade is finalized. Until then, it accepts any partition without an ID.
 //
 // A partition that another log has claimed, or written last, is taken over only once that log has gone silent. If
 // the partition wouldn't show an idle writer, silence proves nothing, and an operator decides (Store.Adopt).
@@ -30,7 +28,6 @@ import (
 type logIdentity struct {
 	name      string           // its first origin
 	partition *logpb.Partition // nil until it has recorded one
-	canRecord bool
 	mayAdopt  bool
 }
 
@@ -43,14 +40,13 @@ func identityOf(ctx context.Context, shards shard.Set) (logIdentity, error) {
 	return logIdentity{
 		name:      commitlog.IDOf(b).FirstOrigin,
 		partition: b.GetPartition(),
-		canRecord: feature.OwnPartition.IsIn(b.GetInUse()),
 		mayAdopt:  b.GetHasDatabase() && b.GetPartition() == nil && b.GetRestoredOrigin() == "",
 	}, nil
 }
 
-// holds reports whether the log and a partition name each other, as far as the log can.
+// holds reports whether the log and a partition name each other.
 func (l logIdentity) holds(c claim) bool {
-	return c.Log == l.name && (c.ID == l.partition.GetId() || !l.canRecord)
+	return c.Log == l.name && c.ID == l.partition.GetId()
 }
 
 // String names the log and its partition for operators.
@@ -80,7 +76,7 @@ func (l logIdentity) rightTo(ctx context.Context, p partition, shards shard.Set)
 		return mayUse, nil
 	case haveIDs:
 		return mayTakeOver, nil
-	case l.mayAdopt && p.isEmpty(), !l.mayAdopt && !l.canRecord && p.ID == "":
+	case l.mayAdopt && p.isEmpty():
 		return mayUse, nil
 	}
 

@@ -10,7 +10,6 @@ import (
 
 // The column members of the table events is a list for an event that changes members, and an object for one with files,
 // the author of a forwarded message, a place in a thread that its ref doesn't tell, a basis, or the mark of an import.
-// Only entries of version 5 have the last two, so no earlier binary reads members from an object.
 
 type details struct {
 	Files     []event.File `json:"files"`

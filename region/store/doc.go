@@ -16,7 +16,7 @@
 //     transaction checks that.
 //   - Content counts as missing only if the database has reached the log's position (position.go).
 //   - Each region writes to its own partitions, and reads no others to serve its users.
-//   - From entry version 8 on, a partition gets the whole history of the region's replicas, and only through the log.
+//   - A partition gets the whole history of the region's replicas, and only through the log.
 //     So the region reads that history by itself, and deletions reach it (backfill.go).
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.

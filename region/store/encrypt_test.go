@@ -272,7 +272,7 @@ func TestDeletionsAndRetentionRemoveCiphertext(t *testing.T) {
 	own := us.say(room, "ann", "the text")
 	st := us.open()
 	defer func() { require.NoError(t, st.Close()) }()
-	us.copied(st, url)
+	us.copyAsBefore(st, others.said)
 	sealed := func() []string {
 		us.written(st)
 		return rows(t, url,

@@ -121,7 +121,7 @@ func TestOlderEventsExpireInTheDatabase(t *testing.T) {
 	others.said[4].Stamp.Epoch = 1
 	st := us.open()
 	defer func() { require.NoError(t, st.Close()) }()
-	us.copied(st, url)
+	us.copyAsBefore(st, others.said)
 	texts := func() []string {
 		require.NoError(t, (*st.writers.Load())[room.Shard(2)].expireRound(t.Context()))
 		return rows(t, url, "SELECT text || coalesce(mentions::text, '') FROM events ORDER BY seq")

@@ -55,13 +55,6 @@ func (w *writer) keepLeftoversIfRestored(ctx context.Context, c *changes, firstR
 
 // keepLeftovers lists the replicas that some changes would drop for a check instead.
 func (w *writer) keepLeftovers(ctx context.Context, c *changes) error {
-	if len(c.dropped) == 0 {
-		return nil
-	}
-	if isOwned, err := w.isOwnedByLog(ctx); err != nil || !isOwned {
-		return err // an earlier binary would copy the conversation's history here
-	}
-
 	var dropped []event.Conv
 	for _, conv := range c.dropped {
 		view, err := w.shard.Conversation(ctx, conv)
@@ -99,7 +92,7 @@ func (w *writer) checkLeftovers(ctx context.Context, task *olderTask, view *stat
 		if isLastCopy, err := w.hasLostEvents(ctx, task.Conv, page); err != nil {
 			return err
 		} else if isLastCopy {
-			return w.finishOlderTask(ctx, task, 0, true) // a backfill makes the rows a former replica
+			return w.finishOlderTask(ctx, task, 0) // a backfill makes the rows a former replica
 		}
 
 		found, err := w.s.Contents(ctx, task.Conv, history.TrimmedIDs(page.Events))

@@ -73,7 +73,7 @@ func (s *Store) Collect(to chan<- prometheus.Metric) {
 		}
 		to <- prometheus.MustNewConstMetric(lagSeconds, prometheus.GaugeValue, b.Age.Seconds(), shard)
 		to <- prometheus.MustNewConstMetric(missingEvents, prometheus.GaugeValue, float64(b.Missing), shard)
-		if x := w.region.History.Backfills(ctx, i); x.FillsAll {
+		if x := w.region.History.Backfills(ctx, i); x.IsKnown {
 			to <- prometheus.MustNewConstMetric(backfillsPending, prometheus.GaugeValue, float64(x.Pending()), shard)
 		}
 	}

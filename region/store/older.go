@@ -18,8 +18,8 @@ import (
 )
 
 // The table "older" lists the conversations with events that the log's rows can't bring to the partition: those that
-// copyState leaves out, and trimmed ones that the partition lacks. Before entry version 8, it also lists those with
-// events from before the region had a replica: see backfill.go.
+// copyState leaves out, and trimmed ones that the partition lacks. Earlier versions have also listed those with events
+// from before the region had a replica, which the log takes over: see backfill.go.
 //
 // If no region has the content of some events, their conversation stays listed with their number, for the status.
 
@@ -174,17 +174,13 @@ func (w *writer) runOlderTask(ctx context.Context, task *olderTask) error {
 	if err != nil {
 		return err
 	}
-	isOwnedByLog, err := w.isOwnedByLog(ctx)
-	if err != nil {
-		return err
-	}
 
-	if isOwnedByLog && isDropped(view) {
+	if isDropped(view) {
 		err = w.checkLeftovers(ctx, task, view)
 	} else {
-		err = w.copyOlderEvents(ctx, task, view, isOwnedByLog)
+		err = w.copyOlderEvents(ctx, task, view)
 	}
-	if err == nil && isOwnedByLog && view != nil {
+	if err == nil && view != nil {
 		w.region.History.QueueBackfill(view) // the log takes over any older rows that remain
 	}
 
@@ -196,16 +192,16 @@ func (w *writer) runOlderTask(ctx context.Context, task *olderTask) error {
 
 // copyOlderEvents copies the events of a conversation, whose view may be nil. It goes on past missing content, even
 // while a region that may have it is unreachable, because the later pages also apply deletions.
-func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *state.View, isOwnedByLog bool) error {
+func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *state.View) error {
 	after, err := event.ParseCursor(task.Done)
 	if err != nil {
 		return err
 	}
-	if view != nil && (isOwnedByLog || !view.NeedsReplica) { // history doesn't come to a region without members
+	if view != nil { // older events come through the log
 		after = after.Max(view.HistoryStart)
 	}
 	if view == nil || after.Covers(view.Head) {
-		return w.finishOlderTask(ctx, task, 0, isOwnedByLog)
+		return w.finishOlderTask(ctx, task, 0)
 	}
 
 	var unanswered error
@@ -241,7 +237,7 @@ func (w *writer) copyOlderEvents(ctx context.Context, task *olderTask, view *sta
 	if unanswered != nil {
 		return unanswered
 	}
-	return w.finishOlderTask(ctx, task, missing, isOwnedByLog)
+	return w.finishOlderTask(ctx, task, missing)
 }
 
 // olderQuery selects a conversation's events after a cursor.
@@ -280,19 +276,13 @@ func (w *writer) writeOlderEvents(ctx context.Context, task *olderTask, events [
 }
 
 // finishOlderTask removes a task, or records how many of its events are missing.
-func (w *writer) finishOlderTask(ctx context.Context, task *olderTask, missing int64, isOwnedByLog bool) error {
-	c := newChanges(w.s.cfg.Region)
-	if !isOwnedByLog {
-		c.withDeletions = []event.Conv{task.Conv} // applies deletions that were written during the copy
-	}
-
+func (w *writer) finishOlderTask(ctx context.Context, task *olderTask, missing int64) error {
 	err := w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
 		if missing > 0 {
 			b.Queue(queries["older_done"], w.s.cfg.Region, w.number, task.Conv, task.Requested, task.Done, missing)
 		} else {
 			b.Queue(queries["older_remove"], w.s.cfg.Region, w.number, task.Conv, task.Requested)
 		}
-		c.queue(b, queries, w.number)
 	})
 	if err != nil {
 		return err

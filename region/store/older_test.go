@@ -4,12 +4,12 @@ import (
 	"context"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
@@ -45,12 +45,10 @@ func (s *testRegion) take(conv event.Conv, batch *logpb.ReplicationBatch) {
 const origin = "eu-west.1"
 
 // introduced returns a region that has a replica of a room with earlier events of another region. Ann's home is this
-// region, and eva's is the other one. It isn't finalized, so it copies those events straight into the database.
+// region, and eva's is the other one.
 func introduced(t *testing.T, url string, said ...event.Event) (us *testRegion, others *startOtherRegion, room event.Conv) {
 	migrate(t, url)
 	us = newTestRegion(t, "us-east", url)
-	us.log.Config.SharedVersion = func() uint32 { return state.VersionDatabaseBackfill - 1 }
-	us.restartEmpty()
 	others, room = introduce(us, said...)
 	return us, others, room
 }
@@ -85,12 +83,29 @@ func (s *testRegion) copied(st *Store, url string) {
 	}
 }
 
-// Deletions reach the database also for events from before the region had a replica, whether they are copied already
-// or not.
+// copyAsBefore writes events straight into the database, as releases before entry version 8 did with those from before
+// the region had a replica.
+func (s *testRegion) copyAsBefore(st *Store, events []*event.Event) {
+	s.t.Helper()
+	s.written(st)
+	c := newChanges(s.cfg.Region)
+	for _, e := range events {
+		c.events[eventID{e.Conv, e.ID()}] = e
+	}
+
+	number := events[0].Conv.Shard(len(s.Shards()))
+	require.NoError(s.t, (*st.writers.Load())[number].checkEncryption(s.t.Context()))
+	require.NoError(s.t, st.encrypt(c))
+	require.NoError(s.t, st.transact(s.t.Context(), func(b *pgx.Batch, queries map[string]string) {
+		c.queue(b, queries, number)
+	}))
+}
+
+// Deletions reach the rows that the log has yet to take over.
 func TestDeletionsReachOlderEvents(t *testing.T) {
 	t.Parallel()
 	url := storetest.Database(t)
-	us, _, room := introduced(
+	us, others, room := introduced(
 		t, url, event.Event{Kind: event.KindMessage, Text: "kept"}, event.Event{Kind: event.KindMessage, Text: "first"},
 		event.Event{Kind: event.KindMessage, Text: "second"}, event.Event{Kind: event.KindEdit, Text: "better", Ref: event.ID{Origin: origin, Seq: 3}},
 	)
@@ -99,13 +114,14 @@ func TestDeletionsReachOlderEvents(t *testing.T) {
 			Conv: room[:], From: "ann", Key: event.NewRoom().String(), Kind: event.KindDelete, RefOrigin: origin, RefSeq: seq,
 		}})
 	}
-	remove(2) // a deletion that the other region does not have yet
 	st := us.open()
 	defer func() { require.NoError(t, st.Close()) }()
 	texts := func() []string {
 		return rows(t, url, "SELECT text FROM events WHERE region = 'us-east' AND origin = 'eu-west.1' ORDER BY ts")
 	}
-	us.copied(st, url)
+	us.copyAsBefore(st, others.said)
+	remove(2)
+	us.written(st)
 	require.Equal(t, []string{"kept", "", "second", "better"}, texts())
 	remove(3)
 	us.written(st)
@@ -141,6 +157,7 @@ func TestReturnedConversationIsWrittenWhole(t *testing.T) {
 	meanwhile := far(room, 2, event.Event{Kind: event.KindMessage, Text: "meanwhile"})
 	join := far(room, 3, event.Event{Kind: event.KindJoin, Text: "al", Members: []event.Member{{User: "al", Home: "us-east", Role: event.RoleMember}}})
 	us.take(room, &logpb.ReplicationBatch{Origin: origin, After: 1, Upto: 2, Items: []*logpb.ReplicationItem{{Event: logpb.FromEvent(meanwhile)}, {Event: logpb.FromEvent(join), Destinations: []string{"us-east"}}}})
+	us.backfill(room)
 	us.copied(st, url)
 	require.Equal(t, []string{"al", "ann", "eva"}, rows(t, url, "SELECT member FROM members ORDER BY 1"))
 	require.ElementsMatch(t, []string{"old", "mine", "meanwhile", "al"}, rows(t, url, "SELECT text FROM events"))
@@ -158,10 +175,10 @@ func TestDeletionsReachAllCopiesOfOlderEvents(t *testing.T) {
 		)
 	}
 	url := storetest.Database(t)
-	us, _, room := introduced(t, url, said...)
+	us, others, room := introduced(t, url, said...)
 	st := us.open()
 	defer func() { require.NoError(t, st.Close()) }()
-	us.copied(st, url)
+	us.copyAsBefore(st, others.said)
 	for _, seq := range []uint64{1, 5} {
 		us.do(room, &logpb.Command{PostEvent: &logpb.Event{
 			Conv: room[:], From: "ann", Key: event.NewRoom().String(), Kind: event.KindDelete, RefOrigin: origin, RefSeq: seq,

@@ -14,7 +14,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/keyring"
 )
 
@@ -26,31 +25,30 @@ import (
 // were copied completely, so that later rows keep the table up to date.
 var completeKey = []byte{0}
 
-// startRecords makes the table complete, if the log's version allows it, and reports whether it does. It first merges
-// the table into the log unless restored is a version that has restored all records: a log that was recovered from a
-// backup of an earlier version could not take them all.
-func (w *writer) startRecords(ctx context.Context, at position, restored uint32) (bool, error) {
+// startRecords makes the table complete. It first merges the table into the log unless wasRestored: an earlier
+// version that has recovered the log may have left records out.
+func (w *writer) startRecords(ctx context.Context, at position, wasRestored bool) error {
 	bootstrap, err := w.shard.Bootstrap(ctx)
-	if err != nil || !feature.DatabaseCopies.IsIn(bootstrap.GetInUse()) {
-		return false, err
+	if err != nil {
+		return err
 	}
 
 	origin := []byte(bootstrap.GetOrigin())
 	complete, err := w.readRecords(ctx, completeKey, completeKey)
 	if err != nil {
-		return false, err
+		return err
 	}
 	if len(complete) > 0 {
 		if stored, err := w.s.decryptRecord(complete[0]); err != nil || bytes.Equal(stored, origin) {
-			return err == nil, err
+			return err
 		}
 	}
 
 	defer w.beginTask("copying records to the database")()
-	if !feature.DatabaseCopies.IsIn(restored) {
+	if !wasRestored {
 		early, late := state.CopyPrefixes(bootstrap.GetInUse())
 		if err := w.restoreRecords(ctx, logpb.RestoreStep_LATE_RECORDS, slices.Concat(early, late)...); err != nil {
-			return false, err
+			return err
 		}
 	}
 
@@ -61,18 +59,18 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 			return err
 		})
 		if err != nil {
-			return false, err
+			return err
 		}
 
 		c := newChanges(w.s.cfg.Region)
 		if c.records, err = newRecordColumns(records); err != nil {
-			return false, err
+			return err
 		}
 		if start == nil {
 			c.records.add(completeKey, origin, 0)
 		}
 		if err := w.s.encrypt(c); err != nil {
-			return false, err
+			return err
 		}
 
 		err = w.s.transact(ctx, func(b *pgx.Batch, queries map[string]string) {
@@ -80,11 +78,11 @@ func (w *writer) startRecords(ctx context.Context, at position, restored uint32)
 			w.queueRecords(b, queries, c.records)
 		})
 		if err != nil {
-			return false, err
+			return err
 		}
 	}
 
-	return true, nil
+	return nil
 }
 
 // changedRecords returns the records that rows have changed.
@@ -260,13 +258,11 @@ func (w *writer) appendRecords(ctx context.Context, step logpb.RestoreStep, reco
 	return nil
 }
 
-// confirmRecords tells the log that it has the early records of the database. It returns false while the log's version
-// can't record that, and only this node knows.
-func (w *writer) confirmRecords(ctx context.Context) (bool, error) {
-	w.hasRecords.Store(true)
+// confirmRecords tells the log that it has the early records of the database.
+func (w *writer) confirmRecords(ctx context.Context) error {
 	bootstrap, err := w.shard.Bootstrap(ctx)
-	if err == nil && bootstrap.GetAwaitsDatabase() {
-		err = w.appendToLog(ctx, logpb.RestoreStep_EARLY_RECORDS_DONE)
+	if err != nil || !bootstrap.GetAwaitsDatabase() {
+		return err
 	}
-	return err == nil && feature.RestoreSteps.IsIn(bootstrap.GetInUse()), err
+	return w.appendToLog(ctx, logpb.RestoreStep_EARLY_RECORDS_DONE)
 }

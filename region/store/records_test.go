@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -260,39 +259,4 @@ func testEarlierRecords(t *testing.T, url string) {
 		require.NoError(t, err)
 		require.NotNil(t, found)
 	}
-}
-
-// A log of version 3 cannot store a deactivation, and a released program that leads it would not erase records.
-func TestRecordsWaitForTheUpgrade(t *testing.T) {
-	t.Parallel()
-	storetest.Each(t, testRecordsAfterUpgrade)
-}
-
-func testRecordsAfterUpgrade(t *testing.T, url string) {
-	near, _ := migrate(t, url)
-	us, ctx := newTestRegion(t, near, url), t.Context()
-	st := us.open()
-	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now(), time.Time{}))
-	us.written(st)
-	require.NoError(t, st.Close())
-
-	var version atomic.Uint32
-	version.Store(3)
-	us.log.Config.SharedVersion = version.Load
-	us.restartEmpty()
-	st = us.open()
-	defer func() { require.NoError(t, st.Close()) }()
-	isDeactivated := func() bool {
-		account, err := us.UserShard("dan").Account(ctx, "dan")
-		return err == nil && state.IsDeactivated(account)
-	}
-	require.NoError(t, us.Directory.SetProfile(ctx, &logpb.Profile{User: "dan", Name: "Daniel"}))
-	us.written(st)
-	require.False(t, isDeactivated() || hasInRecords(t, url, "Daniel"))
-
-	version.Store(state.Version)
-	us.run("dan", &logpb.Command{Upgrade: true})
-	us.run("dan", &logpb.Command{ChangeNotifications: &logpb.NotificationChange{User: "dan", Level: state.NotifyAll}})
-	us.written(st)
-	require.True(t, isDeactivated() && hasInRecords(t, url, "Daniel"))
 }

@@ -29,9 +29,17 @@ type movingReplica struct {
 	backup string
 }
 
-// newMovingReplica returns a replica that began after some messages, and has three of its own. The database and the
-// other region have them all.
-func newMovingReplica(t *testing.T, version uint32, older int) *movingReplica {
+// newMovingReplica is newPartialReplica, after the backfill.
+func newMovingReplica(t *testing.T, older int) *movingReplica {
+	r := newPartialReplica(t, older)
+	r.backfill(r.conv)
+	r.written(r.store)
+	return r
+}
+
+// newPartialReplica returns a replica that began after some messages, and has three of its own. The other region has
+// them all.
+func newPartialReplica(t *testing.T, older int) *movingReplica {
 	r := &movingReplica{url: storetest.Database(t), backup: filepath.Join(t.TempDir(), "backup")}
 	var said []event.Event
 	for i := range older {
@@ -39,8 +47,6 @@ func newMovingReplica(t *testing.T, version uint32, older int) *movingReplica {
 	}
 	migrate(t, r.url)
 	r.testRegion = newTestRegion(t, "us-east", r.url)
-	r.log.Config.SharedVersion = func() uint32 { return version }
-	r.restartEmpty()
 	r.others, r.conv = introduce(r.testRegion, said...)
 	regiontest.Execute(t, r.UserShard("ann"), &logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "us-east"}})
 	for _, text := range []string{"one", "two", "three"} {
@@ -50,10 +56,6 @@ func newMovingReplica(t *testing.T, version uint32, older int) *movingReplica {
 	}
 	r.startStore()
 	t.Cleanup(r.stopStore)
-	if version >= state.VersionDatabaseBackfill {
-		r.backfill()
-		r.written(r.store)
-	}
 	return r
 }
 
@@ -89,15 +91,15 @@ func (r *movingReplica) drop() {
 	r.do(r.conv, &logpb.Command{DropReplica: drop})
 }
 
-// backfill copies all events below the history start.
-func (r *movingReplica) backfill() {
+// backfill copies all events below a conversation's history start.
+func (s *testRegion) backfill(conv event.Conv) {
 	for {
-		view, err := r.ShardOf(r.conv).Conversation(r.t.Context(), r.conv)
-		require.NoError(r.t, err)
+		view, err := s.ShardOf(conv).Conversation(s.t.Context(), conv)
+		require.NoError(s.t, err)
 		if len(view.HistoryStart) == 0 {
 			return
 		}
-		require.NoError(r.t, r.History.BackfillPage(r.t.Context(), r.ShardOf(r.conv), view))
+		require.NoError(s.t, s.History.BackfillPage(s.t.Context(), s.ShardOf(conv), view))
 	}
 }
 
@@ -148,11 +150,11 @@ func (r *movingReplica) requireWhole() {
 
 func TestRowsFromBeforeADropTrimNothing(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	r.drop()
 	written := r.lastWritten()
 	r.stopStore()
-	r.backfill()
+	r.backfill(r.conv)
 	r.trim(written)
 	r.restart() // rows that are still in memory have their content
 	r.startStore()
@@ -161,9 +163,9 @@ func TestRowsFromBeforeADropTrimNothing(t *testing.T) {
 
 func TestRecoveryDoesNotRepeatTheDropOfAReturnedReplica(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	r.drop()
-	r.backfill()
+	r.backfill(r.conv)
 	r.trim(r.lastWritten())
 	r.save(r.backup)
 	r.stopStore()
@@ -171,24 +173,28 @@ func TestRecoveryDoesNotRepeatTheDropOfAReturnedReplica(t *testing.T) {
 	r.requireWhole()
 }
 
-// At version 6, the rows from before a drop trim the returned events, so a recovery reads the drop after trimmed rows.
-func TestRecoveryFromVersion6SkipsAnOutdatedDrop(t *testing.T) {
+// In a log of version 6, the rows from before a drop have trimmed the events that returned. After a recovery, the
+// writer then reads the drop, and no later row has their content.
+func TestOutdatedDropIsSkipped(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, 6, 1)
-	lastMessage := r.lastWritten()
+	r := newMovingReplica(t, 1)
 	r.drop()
-	r.backfill()
-	r.do(r.conv, &logpb.Command{TrimContent: &logpb.TrimContent{Upto: r.lastWritten()}}) // all events are too recent
-	r.trim(lastMessage)
-	r.save(r.backup)
-	r.stopStore()
-	r.recoverWith(nil)
-	r.requireWhole()
+	row := &state.Row{N: r.lastWritten(), Change: &state.ReplicaDropped{Conv: r.conv}}
+	dropped := func() []event.Conv {
+		c := newChanges(r.cfg.Region)
+		require.NoError(t, c.add(t.Context(), r.ShardOf(r.conv), row))
+		return c.dropped
+	}
+	require.Equal(t, []event.Conv{r.conv}, dropped())
+
+	r.backfill(r.conv)
+	r.trim(r.lastWritten())
+	require.Empty(t, dropped())
 }
 
 func TestRecoveryFetchesTheContentOfAReplicaDroppedAfterTheBackup(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	r.dropAfterBackup()
 	r.recoverWith(r.others.said)
 	r.requireWhole()
@@ -212,8 +218,8 @@ func (o slowRegion) Page(ctx context.Context, name string, conv event.Conv, q hi
 // The other region would drop the only copy of the content.
 func TestRecoveredReplicaIsIncompleteUntilTheDatabaseHasIt(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
-	r.backfill()
+	r := newMovingReplica(t, 1)
+	r.backfill(r.conv)
 	r.dropAfterBackup()
 	r.restore(r.backup)
 	others := slowRegion{r.others, make(chan struct{})}
@@ -240,7 +246,7 @@ func TestRecoveredReplicaIsIncompleteUntilTheDatabaseHasIt(t *testing.T) {
 
 func TestContentThatNobodyHasDoesNotStopTheCopy(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	r.dropAfterBackup()
 	r.recoverWith(nil)
 	require.Equal(t, []string{"three"}, rows(t, r.url, "SELECT text FROM events"))
@@ -258,15 +264,15 @@ func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newMovingReplica(t, state.VersionDatabaseBackfill-1, restoreRows+10)
+			r := newPartialReplica(t, restoreRows+10)
 			beforeBackup(r)
 			r.save(r.backup)
-			r.backfill()
+			r.backfill(r.conv)
 			r.written(r.store)
 			r.stopStore()
 			r.listInDatabase()
 			r.recoverWith(nil)
-			r.backfill()
+			r.backfill(r.conv)
 			r.requireWhole()
 		})
 	}
@@ -274,7 +280,7 @@ func TestRecoveryBackfillsFromTheDatabase(t *testing.T) {
 
 func TestCopyOfOlderEventsDoesNotBringBackExpiredContent(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.VersionDatabaseBackfill-1, 1)
+	r := newMovingReplica(t, 1)
 	r.trim(r.lastWritten())
 	r.save(r.backup)
 	r.stopStore()
@@ -285,10 +291,10 @@ func TestCopyOfOlderEventsDoesNotBringBackExpiredContent(t *testing.T) {
 
 func TestRecoveryKeepsAReturnedReplicaWhoseLastEventIsDamaged(t *testing.T) {
 	t.Parallel()
-	r := newMovingReplica(t, state.Version, 1)
+	r := newMovingReplica(t, 1)
 	r.drop()
 	r.save(r.backup)
-	r.backfill()
+	r.backfill(r.conv)
 	r.written(r.store)
 	r.stopStore()
 	r.listInDatabase()
@@ -303,8 +309,8 @@ func TestLeftoversStayOnlyIfNoOtherRegionHasThem(t *testing.T) {
 	for name, isLastCopy := range map[string]bool{"a spare copy": false, "the last copy": true} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			r := newMovingReplica(t, state.Version, 1)
-			r.backfill()
+			r := newMovingReplica(t, 1)
+			r.backfill(r.conv)
 			r.lastWritten()
 			r.stopStore()
 			r.drop()

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -47,11 +45,8 @@ func (w *writer) restoreLog(ctx context.Context, version uint32) error {
 	if err := w.restoreRecords(ctx, logpb.RestoreStep_EARLY_RECORDS, early...); err != nil {
 		return err
 	}
-	w.hasRecords.Store(feature.DatabaseCopies.IsIn(version))
-	if feature.RestoreSteps.IsIn(version) {
-		if _, err := w.confirmRecords(ctx); err != nil {
-			return err
-		}
+	if err := w.confirmRecords(ctx); err != nil {
+		return err
 	}
 
 	if err := w.restoreUsers(ctx); err != nil {
@@ -287,15 +282,6 @@ func (w *writer) createConversation(ctx context.Context, c storedConversation) (
 		return nil, err
 	}
 
-	rankHome := func(m event.Member) int {
-		if m.Home == w.s.cfg.Region {
-			return 0
-		}
-		return 1
-	}
-	// Without feature.RestoreSteps, the first snapshot needs a member whose home is here.
-	slices.SortStableFunc(members, func(a, b event.Member) int { return rankHome(a) - rankHome(b) })
-
 	for more := true; more; more = len(members) > 0 {
 		n := min(len(members), restoreItems)
 		snapshot := c.snapshot()
@@ -311,8 +297,7 @@ func (w *writer) createConversation(ctx context.Context, c storedConversation) (
 
 	own, err := w.shard.ConversationSnapshot(ctx, c.id)
 	if err == nil && own == nil {
-		missing := feature.RestoreSteps.MissingIn(w.s.cfg.Region)
-		return nil, badDataError{fmt.Errorf("the region has no member in it: %w", missing)}
+		return nil, badDataError{errors.New("the commit log has not accepted it")}
 	}
 	return own, err
 }

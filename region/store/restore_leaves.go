@@ -8,7 +8,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // memberScanRows is how many events one query searches for joins and leaves, which have no index of their own.
@@ -24,9 +23,6 @@ func (w *writer) restoreLeaves(
 ) error {
 	if own.GetKind() != event.ConvRoom {
 		return nil
-	}
-	if canRestore, err := w.region.Peers.Has(ctx, w.shard, feature.RestoredLeaves); err != nil || !canRestore {
-		return err
 	}
 
 	leaves, err := w.s.finalLeaves(ctx, conv, completeUpTo(own), stored)

@@ -397,12 +397,6 @@ func (s *Store) isLeader() bool {
 	return w != nil && slices.ContainsFunc(*w, func(w *writer) bool { return w.isLeader.Load() })
 }
 
-// HasRecords reports whether this node has restored the early records of a shard, or has found that it has them.
-func (s *Store) HasRecords(shard int) bool {
-	w := s.writers.Load()
-	return w != nil && (*w)[shard].hasRecords.Load()
-}
-
 // WrittenUpTo returns the row up to which the log can remove the rows of a shard. The database has these rows and, if
 // KeepContent is set, their content was trimmed. WrittenUpTo returns 0 if this node does not lead the shard.
 func (s *Store) WrittenUpTo(shard int) uint64 {

@@ -48,7 +48,7 @@ func newTestRegion(t testing.TB, name, url string) *testRegion {
 	site.log = regiontest.OpenLog(t, commitlog.Config{
 		Region:        name,
 		Shards:        2,
-		HasRecords:    func(shard int) bool { st := site.now.Load(); return st != nil && st.HasRecords(shard) },
+		HasDatabase:   true,
 		StampClock:    site.steady,
 		IsBacklogFull: func(shard int) bool { st := site.now.Load(); return st != nil && st.IsBacklogFull(shard) },
 		Logger:        logger,

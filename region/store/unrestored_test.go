@@ -4,7 +4,6 @@ import (
 	"context"
 	"path/filepath"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -77,7 +76,7 @@ func (s *testRegion) waitForUnrestored(st *Store, texts ...string) {
 	}, time.Minute, 5*time.Millisecond, texts)
 }
 
-func TestRoomWithoutMembersIsRestoredOnceTheLogHasTheVersion(t *testing.T) {
+func TestRoomWithoutMembersIsRestored(t *testing.T) {
 	t.Parallel()
 	us, _ := newStoredRegion(t)
 	empty := us.room("ann")
@@ -86,20 +85,10 @@ func TestRoomWithoutMembersIsRestoredOnceTheLogHasTheVersion(t *testing.T) {
 	us.flush()
 	want := us.eventTexts(empty)
 
-	var version atomic.Uint32
-	version.Store(state.VersionRestore - 1)
-	us.log.Config.SharedVersion = version.Load
 	us.restartEmpty()
 	st := us.open()
-	us.restored(st)
-	us.waitForUnrestored(st, "conversation "+empty.String()+": the region has no member in it")
-	require.NoError(t, st.Close())
-
-	version.Store(state.Version)
-	us.do(empty, &logpb.Command{Upgrade: true})
-	st = us.open()
 	defer func() { require.NoError(t, st.Close()) }()
-	us.waitForNoMarks()
+	us.restored(st)
 	require.Equal(t, want, us.eventTexts(empty))
 	us.requireMembers(empty)
 }

@@ -44,7 +44,6 @@ type writer struct {
 	trimmedUpTo   atomic.Uint64 // last row whose content was trimmed from the log
 	isBacklogFull atomic.Bool   // the backlog has reached MaxBacklogBytes
 	isReady       atomic.Bool   // see Store.IsReady
-	hasRecords    atomic.Bool   // see Store.HasRecords
 
 	failure    atomic.Pointer[error]  // the error that stops writing; nil while rows are written
 	task       atomic.Pointer[string] // see beginTask; nil if there is none
@@ -227,14 +226,13 @@ func (w *writer) follow(ctx context.Context) error {
 	}
 
 	after := at.row
-	var restored uint32 // the version of the entries that have restored the log
 	if at.origin != bootstrap.GetOrigin() {
 		after = 0 // read a log with a new bootstrap from its first row
-		if at.origin != "" {
-			restored = bootstrap.GetInUse()
-			if err := w.restoreLog(ctx, restored); err != nil {
-				return fmt.Errorf("restore the commit log from the database: %w", err)
-			}
+	}
+	mustRestore := at.origin != bootstrap.GetOrigin() && at.origin != ""
+	if mustRestore {
+		if err := w.restoreLog(ctx, bootstrap.GetInUse()); err != nil {
+			return fmt.Errorf("restore the commit log from the database: %w", err)
 		}
 	}
 
@@ -274,14 +272,15 @@ func (w *writer) follow(ctx context.Context) error {
 	}
 	defer w.startOlderCopies(ctx)()
 
-	for hasRecords, isConfirmed := false, false; ; {
+	if err := w.startRecords(ctx, at, mustRestore); err != nil {
+		return err
+	}
+	if err := w.confirmRecords(ctx); err != nil { // for a log that needed no restore, or had it before its upgrade
+		return err
+	}
+
+	for {
 		b, err := feed.Next(ctx)
-		if err == nil && !hasRecords {
-			hasRecords, err = w.startRecords(ctx, at, restored)
-		}
-		if err == nil && hasRecords && !isConfirmed { // for a log that needed no restore, or had it before its upgrade
-			isConfirmed, err = w.confirmRecords(ctx)
-		}
 		if err != nil {
 			return err
 		}
@@ -308,7 +307,7 @@ func (w *writer) follow(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if err := w.write(ctx, b, at, next, hasRecords); err != nil {
+		if err := w.write(ctx, b, at, next); err != nil {
 			return err
 		}
 
@@ -349,7 +348,7 @@ func (w *writer) advance(ctx context.Context, at position, origin string, row, t
 }
 
 // write writes a batch of rows and the position after them.
-func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position, withRecords bool) (err error) {
+func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position) (err error) {
 	c := newChanges(w.s.cfg.Region)
 	for _, r := range b.Rows {
 		if err := c.add(ctx, w.shard, r); err != nil {
@@ -363,10 +362,8 @@ func (w *writer) write(ctx context.Context, b commitlog.Batch, at, next position
 	if err := w.leaveToLog(ctx, c); err != nil {
 		return err
 	}
-	if withRecords {
-		if c.records, err = w.changedRecords(ctx, b.Rows); err != nil {
-			return err
-		}
+	if c.records, err = w.changedRecords(ctx, b.Rows); err != nil {
+		return err
 	}
 	if err := w.keepLeftoversIfRestored(ctx, c, b.Rows[0].N); err != nil {
 		return err
@@ -395,15 +392,12 @@ func (w *writer) writeChanges(ctx context.Context, c *changes, at, next position
 		w.queuePosition(b, queries, at, next)
 		c.queue(b, queries, w.number)
 		w.queueRecords(b, queries, c.records)
-		if len(c.withOlderEvents) > 0 {
-			b.Queue(queries["older_add"], w.s.cfg.Region, w.number, c.withOlderEvents)
-		}
 		if len(c.toCopyAgain) > 0 {
 			b.Queue(queries["older_again"], w.s.cfg.Region, w.number, slices.Collect(maps.Keys(c.toCopyAgain)))
 		}
 	})
 
-	if err == nil && len(c.withOlderEvents)+len(c.toCopyAgain) > 0 {
+	if err == nil && len(c.toCopyAgain) > 0 {
 		w.olderEventsAdded.Send()
 	}
 	return err

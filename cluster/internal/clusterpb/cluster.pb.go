@@ -815,7 +815,7 @@ type FoundReply struct {
 	Ready         bool                   `protobuf:"varint,2,opt,name=ready,proto3" json:"ready,omitempty"`                                          // the voter is ready to bootstrap one
 	Last          uint64                 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`                                            // index of its last entry
 	Failed        bool                   `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`                                        // it must not lead the shard now
-	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"`      // the mean wait for its disk; absent from earlier versions
+	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"`      // the mean wait for its disk
 	FreeReserves  *float64               `protobuf:"fixed64,6,opt,name=free_reserves,json=freeReserves,proto3,oneof" json:"free_reserves,omitempty"` // its free disk space, in multiples of its reserve; likewise
 	Committed     *uint64                `protobuf:"varint,7,opt,name=committed,proto3,oneof" json:"committed,omitempty"`                            // index of the last entry that it knows to be committed; likewise
 	unknownFields protoimpl.UnknownFields
@@ -1117,7 +1117,7 @@ type VotersReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Leader        string                 `protobuf:"bytes,1,opt,name=leader,proto3" json:"leader,omitempty"`
 	Voters        []*Voter               `protobuf:"bytes,2,rep,name=voters,proto3" json:"voters,omitempty"`
-	InUse         uint32                 `protobuf:"varint,3,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"` // version of the entries that the shard uses; 0 from a leader that runs an earlier program
+	InUse         uint32                 `protobuf:"varint,3,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"` // version of the entries that the shard uses
 	Possible      uint32                 `protobuf:"varint,4,opt,name=possible,proto3" json:"possible,omitempty"`        // highest version that all voters can read
 	Copied        uint64                 `protobuf:"varint,5,opt,name=copied,proto3" json:"copied,omitempty"`            // bytes of the snapshot that the leader has sent to the target of a move
 	Placed        bool                   `protobuf:"varint,6,opt,name=placed,proto3" json:"placed,omitempty"`            // the leader knows a placement table

@@ -279,7 +279,7 @@ type Signal struct {
 	Kind  string                 `protobuf:"bytes,2,opt,name=kind,proto3" json:"kind,omitempty"`
 	From  string                 `protobuf:"bytes,3,opt,name=from,proto3" json:"from,omitempty"`
 	Conv  []byte                 `protobuf:"bytes,4,opt,name=conv,proto3" json:"conv,omitempty"`
-	// These are for calls. Nodes of earlier versions forward a signal without them.
+	// These are for calls.
 	FromSession   string `protobuf:"bytes,1930,opt,name=from_session,json=fromSession,proto3" json:"from_session,omitempty"`
 	ToSession     string `protobuf:"bytes,1931,opt,name=to_session,json=toSession,proto3" json:"to_session,omitempty"` // empty for all
 	Payload       string `protobuf:"bytes,1932,opt,name=payload,proto3" json:"payload,omitempty"`

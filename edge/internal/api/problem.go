@@ -60,7 +60,7 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 	}
 
 	textID, textArgs := e.TextID, e.TextArgs.Values()
-	if textID == "" { // it isn't from a frame, or an earlier version has written that
+	if textID == "" { // it isn't from a frame
 		textID, textArgs = sentence.Identify(e.Message)
 	}
 

@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -34,7 +33,6 @@ var (
 	errOff       = refuse(wire.CodeUnsupported, "", sentence.AccountsOff)
 	errNoMail    = refuse(wire.CodeUnsupported, "", sentence.AccountEmailOff)
 	errSignedOut = refuse(wire.CodeUnauthenticated, "", sentence.SessionEnded)
-	errUpgrading = refuse(wire.CodeUnsupported, "", sentence.AccountsNeedUpgrade)
 	errTryAgain  = &refusal{
 		code:    wire.CodeUnavailable,
 		message: sentence.ServerUnavailable,
@@ -59,8 +57,6 @@ var explanations = []struct{ cause, refusal error }{
 	{accounts.ErrNoAccount, errSignedOut},
 	{auth.ErrInvalid, errSignedOut},
 	{auth.ErrExpired, errSignedOut},
-	{feature.ErrNotFinalized, errUpgrading},
-	{shard.ErrUnsupported, errUpgrading},
 	{shard.ErrUnavailable, errTryAgain},
 	{context.DeadlineExceeded, errTryAgain},
 	{context.Canceled, errTryAgain},
@@ -88,8 +84,6 @@ func (h *Handler) refusalFor(c *call, err error) (r *refusal) {
 		return &refusal{code: wire.CodeInternal, message: sentence.ServerError}
 	case refused.Code == state.Moved, refused.Code == state.BacklogFull:
 		return errTryAgain
-	case refused.Code == state.Unsupported:
-		return h.refusalFor(c, errUpgrading)
 	}
 	return &refusal{code: string(refused.Code), message: refused.Message}
 }

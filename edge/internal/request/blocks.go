@@ -20,7 +20,7 @@ var blockFrames = []declaration{
 // block blocks the other user of a direct conversation. All sessions of both users learn of it from the commit log, and
 // the hub hides their status from each other.
 func block(ctx context.Context, s *Session, f *wire.Block) (wire.ServerFrame, error) {
-	if f.Conv.IsGroup() { // a log without feature.Groups would accept it, and then refuse every member's messages
+	if f.Conv.IsGroup() {
 		return nil, refusalWith(state.Forbidden, sentence.GroupCannotBlock)
 	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: state.BlockUser})

@@ -268,11 +268,9 @@ func deleteBot(ctx context.Context, s *Session, id uint64, bot *logpb.Bot) (wire
 		return nil, err
 	}
 
-	// Neither an unfinished upgrade nor a region that is down must keep the bot in its rooms.
+	// A region that is down must not keep the bot in its rooms.
 	err := s.Region.Eraser.EraseSignedRecords(ctx, user)
-	r, isRefusal := errors.AsType[*state.Refusal](err)
-	isPostponed := errors.Is(err, accounts.ErrKeysRemain) || (isRefusal && r.Code == state.Unsupported)
-	if err != nil && !isPostponed {
+	if err != nil && !errors.Is(err, accounts.ErrKeysRemain) {
 		return nil, err
 	}
 

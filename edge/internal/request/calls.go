@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 var callFrames = []declaration{
@@ -48,9 +47,6 @@ type CallRelay interface {
 // callParties returns the user and the other member of a conversation, if the two may call each other there. It is the
 // only place that decides this.
 func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Member, error) {
-	if err := s.checkFeature(ctx, s.User, feature.Calls); err != nil {
-		return nil, err
-	}
 	view, err := s.view(ctx, conv)
 	if err != nil {
 		return nil, err
@@ -106,8 +102,8 @@ func sendSignal(ctx context.Context, s *Session, f *wire.Signal) (wire.ServerFra
 // DeliverSignal passes a signal from sendSignal to the sessions on this node that it is for.
 func (n *Node) DeliverSignal(signal *presencepb.Signal) {
 	conv, err := event.ConvFromBytes(signal.GetConv())
-	if err != nil || signal.GetPayload() == "" { // a node of an earlier version has forwarded it
-		n.Logger.Debug("signal dropped: it is incomplete", "err", err)
+	if err != nil {
+		n.Logger.Debug("signal dropped: it names no conversation", "err", err)
 		return
 	}
 
@@ -154,19 +150,14 @@ func (n *Node) recordCall(ctx context.Context, user string, f *wire.ReportCall) 
 		n.Calls.WithLabelValues(f.State).Inc()
 	}
 
-	if f.State == wire.CallStarted && f.ReportsAnswer && !result.Dup &&
-		n.checkFeature(ctx, user, feature.CallAnswers) == nil {
+	if f.State == wire.CallStarted && f.ReportsAnswer && !result.Dup {
 		n.awaitAnswer(user, *f)
 	}
 	return nil
 }
 
 // getICE returns the relay of the region that serves the user.
-func getICE(ctx context.Context, s *Session, f *wire.GetICE) (wire.ServerFrame, error) {
-	if err := s.checkFeature(ctx, s.User, feature.Calls); err != nil {
-		return nil, err
-	}
-
+func getICE(_ context.Context, s *Session, f *wire.GetICE) (wire.ServerFrame, error) {
 	ice := &wire.ICE{Re: f.ID}
 	if s.CallRelay == nil {
 		return ice, nil

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,12 +34,8 @@ func addRecordsCost(f *wire.AddRecords) int {
 }
 
 func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.ServerFrame, error) {
-	if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
-		return nil, err
-	}
-
 	add := &logpb.AddRecords{User: s.User}
-	if f.Replace { // Replace itself never reaches the log: before entry version 5, it would empty the set
+	if f.Replace { // the log gets only the permission to use the set's reserve
 		var err error
 		if add.Reserve, err = s.warrant(); err != nil {
 			return nil, err
@@ -66,10 +61,6 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 // getRecords responds with a page of each set that differs from the client's copy. It leaves out the private
 // records of other users, so a page may be empty although more follow.
 func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.ServerFrame, error) {
-	if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
-		return nil, err
-	}
-
 	response := &wire.Records{Re: f.ID, Sets: make([]wire.RecordSet, len(f.Sets))}
 	for i, q := range f.Sets {
 		if !q.Conv.IsZero() && !s.Scope.HasConv(q.Conv) {

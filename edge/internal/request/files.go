@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files"
 )
 
@@ -28,9 +27,6 @@ var errNoFiles = refusal(wire.CodeUnsupported, "files: not enabled in this regio
 func uploadedFiles(s *Session, f *wire.Send) ([]*logpb.File, error) {
 	ctx, cancel := context.WithTimeout(s.Context, fileTimeout)
 	defer cancel()
-	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(f.Conv), feature.Files); err != nil {
-		return nil, err
-	}
 
 	described := make([]event.File, len(f.Files))
 	for i, id := range f.Files {

@@ -32,13 +32,7 @@ func readHistory(ctx context.Context, s *Session, f *wire.History) (wire.ServerF
 		return getMessage(ctx, s, f)
 	}
 	if f.Current {
-		isSupported, err := s.Region.History.HasCurrentState(ctx, f.Conv)
-		if err != nil {
-			return nil, err
-		}
-		if isSupported {
-			return getCurrentHistory(ctx, s, f)
-		}
+		return getCurrentHistory(ctx, s, f)
 	}
 
 	page, err := readerFor(s, f)(ctx, f.Conv, historyQuery(s, f))

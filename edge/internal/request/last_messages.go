@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -35,9 +34,8 @@ func (r *listReader) withLastMessages(ctx context.Context, views []*state.View) 
 
 	waiting, cancel := context.WithTimeout(ctx, lastMessagesTimeout)
 	defer cancel()
-	canFetch := r.checkFeature(waiting, r.User, feature.RemotePages) == nil
 
-	for attempt := 0; canFetch && attempt < lastMessageAttempts; attempt++ {
+	for range lastMessageAttempts {
 		r.fetchLastMessages(waiting, missing)
 
 		var err error
@@ -45,7 +43,9 @@ func (r *listReader) withLastMessages(ctx context.Context, views []*state.View) 
 			return nil, err
 		}
 		missing = r.addCachedMessages(views)
-		canFetch = len(missing) > 0 && waiting.Err() == nil
+		if len(missing) == 0 || waiting.Err() != nil {
+			break
+		}
 	}
 	return views, nil
 }

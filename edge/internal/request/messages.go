@@ -15,7 +15,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 )
 
@@ -31,11 +30,6 @@ var messageFrames = []declaration{
 func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, error) {
 	receivedAt := s.Latency.Now()
 	start := time.Now()
-	if s.isParticipant() { // a leader with an earlier binary would ignore AsMember
-		if err := s.checkFeature(ctx, s.User, feature.Participants); err != nil {
-			return refuseMessage(s, f, receivedAt, err), nil
-		}
-	}
 
 	attached, forwarded, err := describeContent(s, f)
 	if err != nil {
@@ -150,9 +144,6 @@ func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
-	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(f.Conv), feature.Forwarding); err != nil {
-		return nil, "", err
-	}
 
 	original, err := readable(ctx, s, f.Forward)
 	if err == nil && original != nil && len(f.Files) > 0 { // a deletion must not remove the files before the commit

@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 )
 
@@ -39,9 +38,6 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 		return nil, refusal(state.BadRequest, "text: only allowed in an encrypted conversation")
 	}
 	if err := s.checkMember(ctx, f.Conv); err != nil {
-		return nil, err
-	}
-	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(f.Conv), feature.Reports); err != nil {
 		return nil, err
 	}
 

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 var notificationFrames = []declaration{
@@ -117,14 +116,8 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 // checkConvSettings returns an error unless the user can change the settings of the frame's conversation. A saved
 // message can also be removed by someone who has left.
 func checkConvSettings(ctx context.Context, s *Session, f *wire.Notify) error {
-	if f.Saved == nil {
-		return s.checkMember(ctx, f.Conv)
-	}
-
-	if err := s.Region.Peers.Check(ctx, s.Region.UserShard(s.User), feature.SavedMessages); err != nil {
-		return err
-	}
-	if !*f.Saved && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil {
+	isUnsaving := f.Saved != nil && !*f.Saved
+	if isUnsaving && f.Level == "" && f.Favourite == nil && f.MarkedUnread == nil {
 		return nil
 	}
 	return s.checkMember(ctx, f.Conv)

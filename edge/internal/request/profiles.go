@@ -3,7 +3,6 @@ package request
 import (
 	"context"
 	"encoding/hex"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
@@ -18,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 var profileFrames = []declaration{
@@ -146,13 +144,7 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 	}
 
 	response := &wire.Profiles{Re: f.ID, Users: make([]wire.Profile, len(f.Users))}
-	if slices.Contains(f.Users, s.User) {
-		err := s.checkFeature(ctx, s.User, feature.ProfileStatus)
-		if err != nil && !errors.Is(err, feature.ErrNotFinalized) {
-			return nil, err
-		}
-		response.CanSetStatus = err == nil
-	}
+	response.CanSetStatus = slices.Contains(f.Users, s.User) && !s.isParticipant()
 
 	byUser := make(map[string]*logpb.Profile, len(found))
 	for _, x := range found {
@@ -170,7 +162,6 @@ func getProfiles(ctx context.Context, s *Session, f *wire.GetProfiles) (wire.Ser
 		return response, nil
 	}
 
-	response.CanSetStatus = false
 	contacts, err := s.contacts(ctx, f.Users)
 	if err != nil {
 		return nil, err

@@ -222,16 +222,7 @@ func (w *MarkWriter) appendMarks(keys []readMarkKey, marks map[readMarkKey]readM
 		switch {
 		case err != nil:
 			retryLater(err)
-		case r.Refusal == nil:
-		case r.Refusal.Code == state.Unsupported && len(keys) > 1:
-			// The shard's leader runs an earlier version, without a command for marks of several users. The goroutine
-			// ends after policy.Timeout for each mark at the latest.
-			go func() {
-				for _, key := range keys {
-					w.appendMarks([]readMarkKey{key}, marks)
-				}
-			}()
-		default:
+		case r.Refusal != nil:
 			w.log.Debug("read mark rejected", "conversation", keys[0].conv, "err", r.Refusal)
 		}
 	})

@@ -55,8 +55,7 @@ func deleteRoom(ctx context.Context, s *Session, f *wire.DeleteRoom) (wire.Serve
 func configureRoom(
 	ctx context.Context, s *Session, id uint64, conv event.Conv, settings ...string,
 ) (wire.ServerFrame, error) {
-	needed := feature.RoomSettings.WithSettings(settings...)
-	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), needed); err != nil {
+	if err := s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), feature.RoomSettings(settings...)); err != nil {
 		return nil, err
 	}
 	change := &logpb.ConversationChange{Conv: conv[:], By: s.User, Settings: settings}
@@ -82,5 +81,5 @@ func firstSettings(ctx context.Context, s *Session, f *wire.Create, conv event.C
 	if settings == nil {
 		return nil, nil
 	}
-	return settings, s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), feature.RoomSettings.WithSettings(settings...))
+	return settings, s.Region.Peers.Check(ctx, s.Region.ShardOf(conv), feature.RoomSettings(settings...))
 }

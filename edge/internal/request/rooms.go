@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/rooms"
 )
 
@@ -34,11 +33,6 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	if f.Kind == event.ConvDM && len(others) > 1 {
 		return nil, refusal(state.BadRequest, "members: want at most one other user in a direct conversation")
 	}
-	if f.Encrypted {
-		if err := s.checkFeature(ctx, s.User, feature.EndToEndEncryption); err != nil {
-			return nil, err
-		}
-	}
 
 	members, err := s.membersNamed(ctx, append([]string{s.User}, others...), f.DisplayNames)
 	if err != nil {
@@ -53,7 +47,9 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 		err = s.checkActive(ctx, members[1:])
 	case event.ConvGroup:
 		kind = event.ConvDM
-		conv, err = s.groupOf(ctx, members)
+		if conv, err = event.GroupOf(members); err != nil {
+			err = refusal(state.BadRequest, "%v", err)
+		}
 	}
 	if err != nil {
 		return nil, err

@@ -60,7 +60,6 @@ type Node struct {
 	Received, Refused *prometheus.CounterVec
 	Logger            *slog.Logger
 
-	finalized     atomic.Uint32 // an entry version that this region is known to have finalized
 	recordWatches recordWatches
 	lastMessages  lastMessageCache
 	typingBatch   typingBatch

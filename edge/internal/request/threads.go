@@ -17,7 +17,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -120,9 +119,6 @@ func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.Ser
 	q := s.threadsQuery(f)
 	r := &listReader{Session: s, isPartial: true}
 	views, err := readShards(ctx, r, func(ctx context.Context, sh shard.Shard) ([]*logpb.ThreadView, error) {
-		if err := s.checkFeatureIn(ctx, sh, feature.FollowedThreads); err != nil {
-			return nil, err // an empty list wouldn't tell clients that threads are unsupported
-		}
 		return sh.Threads(ctx, q)
 	})
 	if err != nil {

@@ -158,10 +158,10 @@ func (b *Backend) serveAudited(
 	response, failure := &auditedResponse{ResponseWriter: w, status: http.StatusOK}, incompleteResponse
 	defer func() {
 		finished := entry(true, failure)
-		if isUnreachable := err != nil && !problem.IsUnfinalized(err); !isUnreachable {
+		if err == nil {
 			err = b.writeAudit(ctx, finished, timeout)
 		}
-		if err != nil && !problem.IsUnfinalized(err) {
+		if err != nil {
 			b.writeAuditLater(finished)
 		}
 	}()
@@ -211,8 +211,7 @@ func (b *Backend) WritePendingAudits(ctx context.Context) {
 		case <-ctx.Done():
 		case x := <-b.pendingAudits:
 			_ = retry.Until(ctx, func() (bool, error) { // fails only with ctx
-				err := b.writeAudit(ctx, x, otherRegionsTimeout)
-				return err == nil || problem.IsUnfinalized(err), nil
+				return b.writeAudit(ctx, x, otherRegionsTimeout) == nil, nil
 			})
 		}
 	}

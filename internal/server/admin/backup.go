@@ -38,7 +38,7 @@ type copyRequest struct {
 	Shard int       `json:"shard"`
 	Zone  string    `json:"zone,omitempty"` // the zone or region in which the copy will be stored
 	Began time.Time `json:"began,omitzero"` // the same for all shards of a backup
-	// ListDamaged asks for the names of the files that are left out because they are damaged.
+	// ListDamaged is always set for files. 1.3.0 needs it to name the damaged files that it leaves out.
 	ListDamaged bool `json:"list_damaged,omitempty"`
 }
 
@@ -185,10 +185,7 @@ func (b *Backend) copyFiles(w http.ResponseWriter, r *http.Request) {
 	}
 
 	err = backup.SendFiles(r.Context(), backupWriter{w}, func(ctx context.Context, to files.Sink) ([]string, error) {
-		if req.ListDamaged {
-			to = backup.ListingDamage{Sink: to}
-		}
-		return b.Files.BackUp(ctx, to, place.MayHold)
+		return b.Files.BackUp(ctx, backup.ListingDamage{Sink: to}, place.MayHold)
 	})
 	if err != nil {
 		panic(http.ErrAbortHandler) // makes the client see an incomplete response

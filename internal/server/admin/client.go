@@ -40,9 +40,6 @@ var ErrInvalidURL = errors.New("want a URL such as " + DefaultURL)
 // ErrReadOnly is returned if a request needs full access, and the credential is read-only.
 var ErrReadOnly = errors.New(readOnlyCredential)
 
-// errUnknownRoute is returned if the node runs a release without the route.
-var errUnknownRoute = errors.New("does not support this command (404 Not Found)")
-
 // requestTimeout limits requests whose duration does not depend on the amount of data.
 const requestTimeout = time.Minute
 
@@ -55,7 +52,7 @@ var directClient = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// nodeHeader marks the responses of an admin listener. Earlier releases don't send it.
+// nodeHeader marks the responses of an admin listener.
 const nodeHeader = "Parley-Admin"
 
 // LocalURL returns the URL at which commands on a node's machine reach the address in its admin.listen.
@@ -149,16 +146,15 @@ func (c *Client) explain(r route, response *http.Response, message string) error
 		if r.path == wanRoute.path {
 			return fmt.Errorf("%s is not a parley dev node: set --admin to its client port plus 1000", c.URL)
 		}
-		return fmt.Errorf("%s %w: set --admin to the admin.listen address of a node that runs this version",
-			c.URL, errUnknownRoute)
+		return fmt.Errorf("%s does not support this command (404 Not Found): "+
+			"set --admin to the admin.listen address of a node that runs this version", c.URL)
 	case readOnlyCredential:
 		return ErrReadOnly
 	case "404 not found", "Client sent an HTTP request to an HTTPS server.": // from package web, and with edge.tls
 		return errors.New("this is the edge.listen port: " + WrongPortHint)
 	}
 
-	isRefusal := response.StatusCode == http.StatusUnprocessableEntity // as from a node of an earlier release
-	if response.Header.Get(nodeHeader) != "" || isRefusal || strings.HasSuffix(message, WrongPortHint) {
+	if response.Header.Get(nodeHeader) != "" || strings.HasSuffix(message, WrongPortHint) {
 		return errors.New(message)
 	}
 

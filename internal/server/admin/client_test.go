@@ -75,23 +75,3 @@ func TestClientBypassesProxiesAndNamesOtherServers(t *testing.T) {
 		require.Regexp(t, "^"+regexp.QuoteMeta(strings.Replace(want, "URL", url, 1)), err.Error())
 	}
 }
-
-func TestPartitionsUsesTheFormerRouteOnlyForANodeWithoutTheNewOne(t *testing.T) {
-	routes := http.NewServeMux()
-	routes.HandleFunc(databaseRowsRoute.path, func(w http.ResponseWriter, _ *http.Request) {
-		_, _ = w.Write([]byte("[{}]"))
-	})
-	server := httptest.NewServer(routes)
-	defer server.Close()
-	c := &Client{URL: server.URL}
-
-	found, err := c.Partitions(t.Context(), "ann")
-	require.NoError(t, err)
-	require.Len(t, found.Partitions, 1)
-
-	routes.HandleFunc(partitionsRoute.path, func(w http.ResponseWriter, _ *http.Request) {
-		http.Error(w, "no leader", http.StatusUnprocessableEntity)
-	})
-	_, err = c.Partitions(t.Context(), "ann")
-	require.EqualError(t, err, "no leader")
-}

@@ -3,13 +3,11 @@ package admin
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 var (
@@ -69,8 +67,8 @@ func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResul
 
 // explainIncomplete adds the remedy to the error of a change that only some shards may have applied.
 func explainIncomplete(err error) error {
-	if err == nil || problem.IsUnfinalized(err) {
-		return err
+	if err == nil {
+		return nil
 	}
 	return fmt.Errorf("incomplete: run the same command again: %w", err)
 }
@@ -79,11 +77,8 @@ func explainIncomplete(err error) error {
 func (b *Backend) describeAccountChange(ctx context.Context, user string) (result AccountResult) {
 	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Region.Peers.FeatureErrors(ctx, feature.Deactivation) {
+	for name, err := range b.Region.Peers.Unreachable(ctx) {
 		why := err.Error() + ". The region will apply the change once it is reachable"
-		if errors.Is(err, feature.ErrNotFinalized) {
-			why = err.Error() + ". Until then, the region accepts new tokens for the user"
-		}
 		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: why})
 	}
 	sortPending(result.Pending)

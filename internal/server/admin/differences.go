@@ -6,9 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/server/version"
@@ -22,7 +19,7 @@ var settingsCall = regioncall.Declare(calls, "settings", (*Backend).regionSettin
 type regionSettings struct {
 	Links    []string          `json:"links"`
 	Settings map[string]string `json:"settings"`
-	Version  string            `json:"version"` // of its binary; "" from release 1.2.0 and earlier
+	Version  string            `json:"version"` // of its binary
 }
 
 func (b *Backend) regionSettings(context.Context, struct{}) (regionSettings, error) {
@@ -40,11 +37,8 @@ func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings 
 
 	all := make(map[string]regionSettings)
 	for _, a := range fanout.Each(ctx, StatusTimeout, slices.DeleteFunc(b.Links.Names(), b.Links.IsCongested), ask) {
-		switch {
-		case a.Err == nil:
+		if a.Err == nil {
 			all[a.From] = a.Value
-		case status.Code(a.Err) == codes.Unimplemented: // an earlier release, which is assumed to link this region
-			all[a.From] = regionSettings{Links: []string{b.RegionName}}
 		}
 	}
 	return all
@@ -53,7 +47,7 @@ func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings 
 // setVersion records the version in a region's settings, and compares it with this node's.
 func (l *LinkStatus) setVersion(theirs string) {
 	l.Version = theirs
-	l.IsOlder = theirs == "" || version.IsOlder(theirs, version.String())
+	l.IsOlder = version.IsOlder(theirs, version.String())
 }
 
 // Difference is a setting that should agree, but doesn't.
@@ -73,7 +67,7 @@ type SettingValue struct {
 // CompareSettings returns the differences among the nodes and the linked regions, sorted by setting. A node that
 // doesn't report a setting, because it is down or runs another version, counts for neither side.
 func (s *Status) CompareSettings() (all []Difference) {
-	keys := map[string]string{sendHookSetting: ""}
+	keys := make(map[string]string)
 	for _, n := range s.Nodes {
 		maps.Copy(keys, n.Settings)
 	}
@@ -96,7 +90,7 @@ func (s *Status) compare(key string) Difference {
 
 	for _, n := range s.Nodes {
 		if scope != config.Voters || n.Role == transport.RoleVoter {
-			d.add(n.Name, valueOf(key, n.Settings, n.HasSendHook))
+			d.add(n.Name, n.Settings[key])
 		}
 	}
 	if len(d.Values) == 1 && len(d.Values[0].On) == len(s.Nodes) {
@@ -105,7 +99,7 @@ func (s *Status) compare(key string) Difference {
 
 	ofNodes := slices.Clone(d.Values)
 	for _, l := range s.Links {
-		value := valueOf(key, l.Settings, l.HasSendHook)
+		value := l.Settings[key]
 		failsOver := func(own SettingValue) bool { return s.lacksInFailover(own.Value, l.Region, value) }
 		if scope == config.Regions || (scope == config.NodesAndStandby && slices.ContainsFunc(ofNodes, failsOver)) {
 			d.add(l.Region, value)
@@ -123,20 +117,6 @@ func (s *Status) lacksInFailover(own, other, theirs string) bool {
 		return protects && theirs != config.NotSet
 	}
 	return s.Standby != nil && s.Standby.Region == other && theirs == config.NotSet
-}
-
-// sendHookSetting is the only setting that release 1.1.0 reports, as has_send_hook.
-const sendHookSetting = "send_hook.url"
-
-// valueOf returns the value that a node has reported for a setting, or "".
-func valueOf(key string, settings map[string]string, hasSendHook *bool) string {
-	switch {
-	case key != sendHookSetting || hasSendHook == nil:
-		return settings[key]
-	case *hasSendHook:
-		return config.IsSet
-	}
-	return config.NotSet
 }
 
 // add records who has a value, unless the value is unknown.

@@ -8,8 +8,8 @@
 //
 // # Guarantees
 //
-//   - Paths, status codes and JSON are compatible with released binaries in both directions. A node rejects a request
-//     with an unknown field, so a new request field must be omitempty.
+//   - Paths, status codes and JSON are compatible with the previous release in both directions. A node rejects a
+//     request with an unknown field, so a new request field must be omitempty.
 //   - Every operator passes the Authorizer. A read-only credential is accepted only if the route's guard says that the
 //     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
 //   - An administrator's role is checked with each request. Package edge authenticates them.

@@ -3,7 +3,6 @@ package admin
 import (
 	"context"
 
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/peers"
 )
@@ -23,9 +22,8 @@ type EraseRequest struct {
 
 // EraseResult counts the events that were deleted, or would be.
 type EraseResult struct {
-	Events      int    `json:"events"`
-	Error       string `json:"error,omitempty"`        // why there may be more
-	StillActive bool   `json:"still_active,omitempty"` // the user could not be deactivated
+	Events int    `json:"events"`
+	Error  string `json:"error,omitempty"` // why there may be more
 }
 
 // Erase deactivates a user, and permanently deletes their content in all regions.
@@ -39,10 +37,7 @@ func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResu
 		return result, err
 	}
 	if !req.OnlyCount {
-		// A region whose upgrade is not finalized cannot deactivate users, but can still erase.
-		err := b.deactivateAccount(ctx, req.User)
-		result.StillActive = problem.IsUnfinalized(err)
-		if err != nil && !result.StillActive {
+		if err := b.deactivateAccount(ctx, req.User); err != nil {
 			return result, err
 		}
 	}

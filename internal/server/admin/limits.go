@@ -126,7 +126,7 @@ func (b *Backend) checkIsRoom(ctx context.Context, conv event.Conv) error {
 	if err == nil && len(periods.GetRooms()) > 0 {
 		return nil
 	}
-	_, err = b.bans(ctx, MembersRequest{Room: conv.String(), Limit: 1}) // earlier releases answer this too
+	_, err = b.bans(ctx, MembersRequest{Room: conv.String(), Limit: 1})
 	return err
 }
 

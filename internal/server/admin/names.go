@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// These are headers, not fields, because they apply to all routes, and because earlier releases ignore them.
+// These are headers, not fields, because they apply to all routes.
 const (
 	// exactUserHeader is set in a request whose user must be taken as it is.
 	exactUserHeader = "Parley-Exact-User"

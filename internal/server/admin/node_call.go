@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,9 +59,6 @@ func (s *NodeService) SetBackend(b *Backend, connect func(node string) (grpc.Cli
 	s.current.Store(&nodeBackend{b, connect})
 }
 
-// errEarlierVersion is returned for a node that has no NodeService.
-var errEarlierVersion = errors.New("it runs an earlier version, which does not support this command")
-
 // nodeCall is a method of the NodeService, with its request and response types.
 type nodeCall[Request, Response any] struct {
 	method string
@@ -91,8 +87,6 @@ func (c nodeCall[Request, Response]) on(
 	case codes.OK:
 		err = json.Unmarshal(reply.GetJson(), &resp)
 		return resp, err
-	case codes.Unimplemented:
-		return resp, errEarlierVersion
 	case codes.PermissionDenied:
 		return resp, fmt.Errorf("it rejected the certificate of %s: %s", b.Node, s.Message())
 	default:

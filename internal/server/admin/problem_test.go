@@ -7,13 +7,14 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/feature"
 )
 
 func TestMissingFeatureIsExplainedToOperatorsAndAdministrators(t *testing.T) {
 	respond := func(c caller) *httptest.ResponseRecorder {
 		w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/", nil)
-		fail(w, withCaller(r, c), feature.Retention.MissingIn("eu-west"))
+		fail(w, withCaller(r, c), feature.New("retention", state.Version, feature.AllRegions).MissingIn("eu-west"))
 		return w
 	}
 

@@ -78,9 +78,10 @@ func (b *Backend) candidatesOfRegion(ctx context.Context, req RehomeRequest) (c 
 	}
 
 	if !req.Dry { // before the users are read, so that none is missed
-		if c.IncludesNew, err = b.Region.Homes.SetNewUsersHome(ctx, req.To); err != nil {
+		if err := b.Region.Homes.SetNewUsersHome(ctx, req.To); err != nil {
 			return c, err
 		}
+		c.IncludesNew = true
 	}
 
 	people, moved, err := b.Region.Moves.UsersToMove(ctx, req.To)

@@ -44,8 +44,7 @@ type ProcessState struct {
 	ID           string `json:"id,omitempty"` // random, and new at each start; "" if the node did not respond
 	Version      string `json:"version,omitempty"`
 	IsRestarting bool   `json:"restarting,omitempty"`
-	IsTooOld     bool   `json:"too_old,omitempty"` // its version has no parley admin restart
-	Why          string `json:"why,omitempty"`     // why it did not respond, or why its gate is closed
+	Why          string `json:"why,omitempty"` // why it did not respond, or why its gate is closed
 }
 
 // RestartReply is the response to a restart, or to the check before one.
@@ -100,7 +99,7 @@ func (b *Backend) processes(ctx context.Context, req nodesRequest) ([]ProcessSta
 	for _, a := range fanout.Each(ctx, describeTimeout, nodes, ask) {
 		a.Value.Node = a.From
 		if a.Err != nil {
-			a.Value.Why, a.Value.IsTooOld = a.From+": "+a.Err.Error(), errors.Is(a.Err, errEarlierVersion)
+			a.Value.Why = a.From + ": " + a.Err.Error()
 		}
 		all = append(all, a.Value)
 	}

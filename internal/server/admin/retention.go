@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/retention"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -173,10 +172,6 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 	result.Room, result.Days = req.Room, policy.GetDays()
 	if req.Inherit {
 		result.Days = old.GetInstallation().GetDays()
-	}
-
-	if err := b.Region.Peers.CheckOthers(feature.Retention); err != nil && result.Days > 0 {
-		return result, err
 	}
 
 	exists := b.previewRetention(ctx, policy, &result)

@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 var revokeRoute = route{"/revoke", fullAccess, anyUser, jsonHandler((*Backend).revoke)}
@@ -28,7 +27,6 @@ type RevokeResult struct {
 	Upto    *time.Time      `json:"upto,omitempty"` // tokens issued to the user after this time are valid
 	Pending []PendingRegion `json:"pending,omitempty"`
 	Unknown bool            `json:"unknown,omitempty"` // no region knows the user, who may still sign up
-	Bots    []string        `json:"bots,omitempty"`    // whose tokens stay valid, before entry version 5
 	Remains *Remains        `json:"remains,omitempty"` // absent for a token, a bot, or if it couldn't be read
 }
 
@@ -36,7 +34,6 @@ type RevokeResult struct {
 type PendingRegion struct {
 	Region string `json:"region"`
 	Why    string `json:"why"`
-	Again  bool   `json:"again,omitempty"` // the region will not catch up by itself: the command must be repeated
 }
 
 func sortPending(regions []PendingRegion) {
@@ -85,9 +82,8 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 
 	othersCtx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
 	defer cancel()
-	for name, err := range b.Region.Peers.FeatureErrors(othersCtx, feature.Revocations) {
-		again := errors.Is(err, feature.ErrNotFinalized)
-		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: err.Error(), Again: again})
+	for name, err := range b.Region.Peers.Unreachable(othersCtx) {
+		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: err.Error()})
 	}
 	sortPending(result.Pending)
 
@@ -96,10 +92,6 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	}
 
 	result.Unknown = b.isUnknown(othersCtx, req.User)
-	bots, _ := b.bots(othersCtx, userRequest{req.User}) // only for a hint
-	for _, bot := range bots.Bots {
-		result.Bots = append(result.Bots, bot.User)
-	}
 	result.Remains = b.remains(ctx, req.User)
 
 	// A token's issue time has whole seconds. After this wait, new tokens are later than the revocation.

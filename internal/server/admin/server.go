@@ -44,7 +44,6 @@ var routes = []route{
 	listTargetsRoute,
 	removeTargetRoute,
 	partitionsRoute,
-	databaseRowsRoute,
 	placesRoute,
 	auditRoute,
 	banRoute,

@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/slo"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
@@ -72,7 +71,7 @@ type LinkStatus struct {
 	// NotProbed says why this region's latest probes of it were skipped.
 	NotProbed string `json:"not_probed,omitempty"`
 
-	// DirectRoundTripMS is the smoothed round trip without a detour. It is 0 if unknown, as with an earlier version.
+	// DirectRoundTripMS is the smoothed round trip without a detour. It is 0 if unknown.
 	DirectRoundTripMS float64 `json:"direct_round_trip_ms,omitempty"`
 
 	Congested         bool `json:"congested,omitempty"`
@@ -88,7 +87,7 @@ type LinkStatus struct {
 	// EntryVersion is what that region's commit log writes, as last known; 0 if unknown.
 	EntryVersion uint32 `json:"entry_version,omitempty"`
 
-	// HasSendHook says whether Node has a send hook. It is nil if that is unknown, as with an earlier version.
+	// HasSendHook says whether Node has a send hook. It is nil if that is unknown.
 	HasSendHook *bool `json:"has_send_hook,omitempty"`
 	// OneSided means that a node of that region doesn't link this one.
 	OneSided bool `json:"one_sided,omitempty"`
@@ -204,11 +203,7 @@ func (b *Backend) checkDatabase(ctx context.Context, s *Status) {
 
 	s.LacksDatabase = slices.ContainsFunc(b.Region.Shards(), func(sh shard.Shard) bool {
 		position, err := sh.StorePosition(ctx)
-		if err != nil || position.IsUntrimmed {
-			return false
-		}
-		// An earlier leader can't say that it has never trimmed content.
-		return b.Region.Peers.Check(ctx, sh, feature.MissingContent) == nil
+		return err == nil && !position.IsUntrimmed
 	})
 }
 
@@ -251,8 +246,7 @@ func (b *Backend) lackHere(ctx context.Context, _ struct{}) (history.Lack, error
 	return b.Region.History.LackFor(ctx, regioncall.AskingRegion(ctx))
 }
 
-// askStandbyForLack returns nil if the standby doesn't say. The status of its link then shows why, unless it runs 1.2.0
-// or earlier.
+// askStandbyForLack returns nil if the standby doesn't say. The status of its link then shows why.
 func (b *Backend) askStandbyForLack(ctx context.Context) *history.Lack {
 	standby := b.Region.Standby.Name()
 	if standby == "" {

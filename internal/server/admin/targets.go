@@ -14,7 +14,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // TargetsPath serves Prometheus's HTTP service discovery. It needs no credential, so no command may have this path.
@@ -59,15 +58,7 @@ func (b *Backend) listTargets(ctx context.Context, _ struct{}) (all []Target, _ 
 	ctx, cancel := context.WithTimeout(ctx, targetsTimeout)
 	defer cancel()
 
-	first := b.Region.Shards()[0]
-	var lists []*logpb.NodeList
-	err := b.Region.Peers.Check(ctx, first, feature.NodeLists)
-	if err == nil {
-		lists, err = first.NodeLists(ctx)
-	}
-	if errors.Is(err, feature.ErrNotFinalized) {
-		return nil, err
-	}
+	lists, err := b.Region.Shards()[0].NodeLists(ctx)
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the commit log: %w", err)
 	}
@@ -95,11 +86,7 @@ func (b *Backend) Unlist(ctx context.Context, node string) error {
 	ctx, cancel := context.WithTimeout(ctx, targetsTimeout)
 	defer cancel()
 
-	first := b.Region.Shards()[0]
-	if err := b.Region.Peers.Check(ctx, first, feature.NodeLists); err != nil {
-		return err
-	}
-	_, err := first.Execute(ctx, &logpb.Command{ListNode: &logpb.ListedNode{Name: node}})
+	_, err := b.Region.Shards()[0].Execute(ctx, &logpb.Command{ListNode: &logpb.ListedNode{Name: node}})
 	return err
 }
 
@@ -112,7 +99,7 @@ func (b *Backend) unlistFormerVoter(ctx context.Context, node string) error {
 	var refusal *state.Refusal
 	err := b.Unlist(ctx, node)
 	isNotListed := errors.As(err, &refusal) && refusal.Code == state.NotFound
-	if err == nil || isNotListed || errors.Is(err, feature.ErrNotFinalized) {
+	if err == nil || isNotListed {
 		return nil
 	}
 	return fmt.Errorf("%s was removed from the voters, but may still be a Prometheus target: %w. "+

@@ -6,13 +6,11 @@ import (
 
 	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/region/store"
 )
 
 var (
-	placesRoute       = route{"/places", readAccess, operatorsOnly, jsonHandler((*Backend).places)}
-	partitionsRoute   = route{"/partitions", readAccess, operatorsOnly, jsonHandler((*Backend).partitions)}
-	databaseRowsRoute = route{"/where", readAccess, operatorsOnly, jsonHandler((*Backend).databaseRows)}
+	placesRoute     = route{"/places", readAccess, operatorsOnly, jsonHandler((*Backend).places)}
+	partitionsRoute = route{"/partitions", readAccess, operatorsOnly, jsonHandler((*Backend).partitions)}
 )
 
 // PlacesRequest names either a user or a room.
@@ -48,31 +46,15 @@ func (req PlacesRequest) subject() (inventory.Subject, error) {
 // Partitions returns how much of a user's data each partition of all regions' databases holds. It fails if the node
 // has no database.
 func (c *Client) Partitions(ctx context.Context, user string) (inventory.Partitions, error) {
-	result, err := call[inventory.Partitions](ctx, c, partitionsRoute, userRequest{user})
-	if errors.Is(err, errUnknownRoute) { // 1.2.0 or earlier
-		result.Partitions, err = call[[]inventory.Partition](ctx, c, databaseRowsRoute, userRequest{user})
-	}
-	return result, err
+	return call[inventory.Partitions](ctx, c, partitionsRoute, userRequest{user})
 }
 
 func (b *Backend) partitions(ctx context.Context, req userRequest) (inventory.Partitions, error) {
-	if err := b.checkDatabaseRequest(req); err != nil {
+	if b.Database == nil {
+		return inventory.Partitions{}, errors.New("this node has no database: set store.url")
+	}
+	if err := problem.CheckUser(req.User); err != nil {
 		return inventory.Partitions{}, err
 	}
 	return b.Inventory.CollectPartitions(ctx, req.User), nil
-}
-
-// databaseRows searches only the node's own database, for the command of 1.2.0 and earlier.
-func (b *Backend) databaseRows(ctx context.Context, req userRequest) ([]store.UserData, error) {
-	if err := b.checkDatabaseRequest(req); err != nil {
-		return nil, err
-	}
-	return b.Database.LocateUser(ctx, req.User)
-}
-
-func (b *Backend) checkDatabaseRequest(req userRequest) error {
-	if b.Database == nil {
-		return errors.New("this node has no database: set store.url")
-	}
-	return problem.CheckUser(req.User)
 }

@@ -117,7 +117,7 @@ var phrases = []string{
 	// Parley's own.
 	"starting", "waiting for the region's voters", "no leader", "cut off", "not visible to the other nodes",
 	"stopped or partitioned", "stopped or unreachable", "hung", "overloaded", "no node is responding", "no response",
-	"gossip key differs", "clock", "disk", "older version", "earlier version", "does not support this command",
+	"gossip key differs", "clock", "disk", "older version", "too old", "does not support this command",
 	"commit log", "database", "duplicate node", "too large", "too slow", "is damaged", "is missing",
 	"not responding", "sent unchecked", "want 200 or 204", "invalid response", "DNS lookup failed",
 	// From the operating system and libraries.

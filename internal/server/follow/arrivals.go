@@ -2,13 +2,11 @@ package follow
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // ServiceBackups is the name of scheduled backups in Settings.Services.
@@ -48,8 +46,6 @@ func (f *Follower) whyNotTo(ctx context.Context, region string) string {
 	switch lacking := slices.DeleteFunc(services, isOffered); {
 	case o.IsClosed, slices.Contains(settings.ClosedRegions, region):
 		return region + " is closed to arrivals"
-	case errors.Is(err, shard.ErrUnsupported):
-		return region + " must be upgraded to say which services it has"
 	case err != nil:
 		return fmt.Sprintf("cannot ask %s which services it has: %v", region, err)
 	case len(lacking) > 0:

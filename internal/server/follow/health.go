@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/homes"
 )
 
@@ -87,8 +86,6 @@ func (f *Follower) checkHealthHere(ctx context.Context, _ struct{}) (none struct
 		switch bootstrap, err := sh.Bootstrap(ctx); {
 		case err != nil:
 			return none, err
-		case !feature.Roaming.IsIn(bootstrap.GetInUse()):
-			return none, feature.Roaming.MissingIn(f.RegionName)
 		case bootstrap.GetNewUsersHome() != "":
 			return none, errors.New("it is being emptied")
 		}

@@ -2,7 +2,6 @@ package follow
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/job"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -51,9 +49,7 @@ func (f *Follower) sweepRoamers(ctx context.Context, number int) (due []Roamer, 
 	settings := f.settings.Load()
 	for after, more := "", true; more; more = after != "" {
 		var records []*logpb.Roamer
-		if records, after, err = f.Region.Moves.Roamers(ctx, number, after); errors.Is(err, shard.ErrUnsupported) {
-			return nil, nil // the leadership has passed to an earlier version
-		} else if err != nil {
+		if records, after, err = f.Region.Moves.Roamers(ctx, number, after); err != nil {
 			return nil, err
 		}
 

@@ -9,7 +9,6 @@ import (
 	"github.com/parley-chat/parley/internal/slo/probe"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/homes"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // Roamer is a user who has connected through only one other region for a period.
@@ -28,7 +27,7 @@ type Roamer struct {
 // for the next page, or "". A page may be empty although there are more.
 func (f *Follower) Roamers(ctx context.Context, number int, after string) (_ []Roamer, next string, _ error) {
 	records, next, err := f.Region.Moves.Roamers(ctx, number, after)
-	if err != nil && !errors.Is(err, shard.ErrUnsupported) { // a leader of an earlier version has none
+	if err != nil {
 		return nil, "", err
 	}
 	roamers, err := f.judgeAll(ctx, records)

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/link"
 )
 
 // commitLogPart opens the region's commit log and serves the peer port. It has started when each shard has a leader.
@@ -57,6 +58,7 @@ func commitLogPart(n *Node) part {
 				ReplaceAfter:    n.cfg.Log.ReplaceAfter,
 				Log:             n.commitLog,
 				FinalizeAfter:   n.cfg.Log.FinalizeAfter,
+				CheckRegions:    n.checkRegionVersions,
 				MaxEntryVersion: n.dev.MaxEntryVersion,
 				UploadReserve:   n.uploadReserve(),
 				FreeReserves:    n.dev.FreeReserves,
@@ -79,6 +81,16 @@ func commitLogPart(n *Node) part {
 			return n.cluster.Close()
 		},
 	}
+}
+
+// checkRegionVersions returns an error if a linked region answers, and is too old to run beside this one.
+func (n *Node) checkRegionVersions(ctx context.Context) error {
+	return link.CheckVersions(ctx, link.Config{
+		Peers:   n.cfg.Links,
+		Detours: link.Detours{Disabled: true},
+		Network: n.loaded.peerNetwork,
+		Logger:  n.log,
+	})
 }
 
 // commitLogConfig returns the settings of the commit log, to which parts add their callbacks.

@@ -29,7 +29,8 @@ func databasePart(n *Node) part {
 				Logger:          n.log,
 			})
 			if err == nil {
-				n.commitLog.HasRecords, n.commitLog.IsBacklogFull = n.database.HasRecords, n.database.IsBacklogFull
+				n.commitLog.HasDatabase = true
+				n.commitLog.IsBacklogFull = n.database.IsBacklogFull
 			}
 			return err
 		},

@@ -76,7 +76,7 @@ func (m metrics) handler() http.Handler {
 }
 
 // withReadiness lets metrics.listen answer like /readyz of the client listener, for probes from an address in
-// edge.proxies. Its other name is /livez?ready, which the Helm chart can also use with earlier images.
+// edge.proxies. Its other name is /livez?ready, which the Helm chart of 1.3.0 uses.
 func withReadiness(metrics, clients http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path != "/readyz" && r.URL.RequestURI() != "/livez?ready" {

@@ -73,7 +73,7 @@ type DevOptions struct {
 	StoreNotificationSettings bool
 	// ForgetGossipAddresses keeps the node from saving the addresses of other nodes for its next start.
 	ForgetGossipAddresses bool
-	// MaxEntryVersion keeps the region at an earlier version of the commit log's entries.
+	// MaxEntryVersion keeps the region at the previous entry version, as if a voter ran the previous release.
 	MaxEntryVersion uint32
 	// FreeReserves is as in cluster.Config.
 	FreeReserves func() float64

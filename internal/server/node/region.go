@@ -76,7 +76,7 @@ func (n *Node) backfillGauges() *gauges {
 		defer cancel()
 
 		for i := range n.region.Shards() {
-			if s := n.region.History.Backfills(ctx, i); s.FillsAll {
+			if s := n.region.History.Backfills(ctx, i); s.IsKnown {
 				emit(pending, float64(s.Pending()), strconv.Itoa(i))
 			}
 		}

@@ -3,7 +3,6 @@ package node
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net"
 	"net/http"
 	"net/url"
@@ -13,13 +12,12 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/job"
 )
 
 const (
-	// listingPoll is how often a node checks whether it can list itself, while it waits for an upgrade to be finalized
-	// or for its region's name to be used again.
+	// listingPoll is how often a node checks whether it can list itself, while it waits for its region's name to be
+	// used again.
 	listingPoll = 5 * time.Second
 	// unlistTimeout is how long unlisting may delay a shutdown.
 	unlistTimeout = time.Second
@@ -64,14 +62,6 @@ func (n *Node) keepListed(ctx context.Context) {
 // the caller checks again soon, because the first list of a new log may lose to one that other regions still have.
 func (n *Node) listSelf(ctx context.Context, self *logpb.ListedNode) (wasListed bool, _ error) {
 	first := n.region.Shards()[0]
-	err := n.region.Peers.Check(ctx, first, feature.NodeLists)
-	if errors.Is(err, feature.ErrNotFinalized) {
-		return false, nil
-	}
-	if err != nil {
-		return false, err
-	}
-
 	lists, err := first.NodeLists(ctx)
 	if err != nil {
 		return false, err
@@ -114,8 +104,7 @@ func (n *Node) Retire() {
 		return
 	}
 
-	err := n.admin.Unlist(ctx, n.cfg.Node)
-	if err != nil && !errors.Is(err, feature.ErrNotFinalized) {
+	if err := n.admin.Unlist(ctx, n.cfg.Node); err != nil {
 		n.log.Warn("cannot remove this node from service discovery: "+
 			"if it won't return, run parley admin targets --remove", "err", err)
 	}

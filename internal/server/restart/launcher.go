@@ -71,9 +71,6 @@ func (l *Launcher) Check(ctx context.Context) error {
 	switch text := strings.TrimSpace(string(out)); {
 	case err == nil:
 		return nil
-	case strings.Contains(text, "unknown flag: --"+CheckFlag):
-		return fmt.Errorf("%s is an earlier version, which does not support this command: restart the node by hand",
-			l.binary)
 	case text != "":
 		return fmt.Errorf("%s would not start: %.2000s", l.binary, strings.TrimPrefix(text, "parley: "))
 	}

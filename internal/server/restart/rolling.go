@@ -84,12 +84,9 @@ func (r *Rolling) recordProcesses(ctx context.Context) error {
 
 	for _, p := range all {
 		r.processes[p.Node] = p
-		switch {
-		case p.IsTooOld:
-			errs = append(errs, fmt.Errorf("%s: upgrade and restart it by hand", p.Why))
-		case p.ID == "":
+		if p.ID == "" {
 			errs = append(errs, errors.New(p.Why))
-		default:
+		} else {
 			errs = append(errs, r.checkUnchanged(p))
 		}
 	}

@@ -56,11 +56,11 @@ func TestRollingRestartStopsAtTheFirstProblem(t *testing.T) {
 		"a lost response is no problem": {
 			"a", func(*scriptedRegion) error { return errors.New("EOF") }, []string{"d", "b", "c", "a"}, "",
 		},
-		"an earlier version": {
+		"a node that doesn't respond": {
 			"", func(r *scriptedRegion) error {
-				r.nodes[2] = admin.ProcessState{Node: "c", IsTooOld: true, Why: "c: too old"}
+				r.nodes[2] = admin.ProcessState{Node: "c", Why: "c: it is stopped or unreachable"}
 				return nil
-			}, nil, "c: too old: upgrade and restart it by hand",
+			}, nil, "c: it is stopped or unreachable",
 		},
 		"a request that never arrived": {
 			"b", func(r *scriptedRegion) error { r.nodes[1].ID = "1"; return errors.New("denied") },

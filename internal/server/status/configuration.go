@@ -24,11 +24,7 @@ func (l *problemList) addConfiguration(s *admin.Status) {
 		}
 	}
 
-	differences := s.Differences
-	if differences == nil {
-		differences = s.CompareSettings() // an earlier version leaves that to the command
-	}
-	for _, d := range differences {
+	for _, d := range s.Differences {
 		l.addDifference(d)
 	}
 

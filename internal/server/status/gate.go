@@ -24,7 +24,7 @@ func CheckGate(s *admin.Status) error {
 	}
 
 	for _, shard := range s.Shards {
-		if s.Placement == nil && countVotes(s, shard) == 1 {
+		if s.Placement == nil && countVotes(shard) == 1 {
 			continue
 		}
 		if err := checkSpareVoter(s, shard); err != nil {
@@ -73,10 +73,10 @@ func CheckAvailable(s *admin.Status) error {
 // checkSpareVoter returns an error unless a shard has one healthy voter more than a majority.
 func checkSpareVoter(s *admin.Status, shard report.Shard) error {
 	var waitingFor []string
-	votes, healthy := countVotes(s, shard), 0
+	votes, healthy := countVotes(shard), 0
 	for _, v := range shard.Voters {
 		isReady := slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Name == v.Name && n.Ready })
-		if isReady && hasVote(s, v) && v.Behind != nil && *v.Behind <= maxLag {
+		if isReady && !v.NoVote && v.Behind != nil && *v.Behind <= maxLag {
 			healthy++
 		} else {
 			waitingFor = append(waitingFor, v.Name)
@@ -99,15 +99,9 @@ func checkSpareVoter(s *admin.Status, shard report.Shard) error {
 	return fmt.Errorf(atRisk+"it has %d of %d replicas", shard.Number, healthy, s.Placement.Replicas)
 }
 
-// hasVote reports whether a shard's voter can vote. Without placement, an earlier release reports that only by node.
-func hasVote(s *admin.Status, v report.Voter) bool {
-	isCatchingUp := func(n report.Node) bool { return n.Name == v.Name && n.NoVote }
-	return !v.NoVote && (s.Placement != nil || !slices.ContainsFunc(s.Nodes, isCatchingUp))
-}
-
-func countVotes(s *admin.Status, shard report.Shard) (votes int) {
+func countVotes(shard report.Shard) (votes int) {
 	for _, v := range shard.Voters {
-		if hasVote(s, v) {
+		if !v.NoVote {
 			votes++
 		}
 	}

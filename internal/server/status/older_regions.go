@@ -1,8 +1,6 @@
 package status
 
 import (
-	"cmp"
-
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/version"
 )
@@ -22,7 +20,7 @@ func (l *problemList) addOlderRegions(s *admin.Status) {
 		case link.IsDown():
 		case link.IsOlder:
 			l.add(link.Region, "runs an older version (%s), so new features may be unavailable in all regions: "+
-				"upgrade its nodes", cmp.Or(version.Short(link.Version), "1.2.0 or earlier"))
+				"upgrade its nodes", version.Short(link.Version))
 		case link.EntryVersion != 0 && link.EntryVersion < own:
 			l.add(link.Region, "uses entry version %d while %s uses %d, so new features may be unavailable in all "+
 				"regions: once its nodes are upgraded, run parley admin finalize-upgrade there",

@@ -16,16 +16,15 @@ func TestOnlyARegionThatIsBehindIsListedAsOlder(t *testing.T) {
 		link admin.LinkStatus
 		want string
 	}{
-		"the same":       {admin.LinkStatus{Version: "v1.3.0", EntryVersion: 10}, `^\[\]$`},
-		"newer":          {admin.LinkStatus{Version: "v1.4.0", EntryVersion: 11}, `^\[\]$`},
+		"the same":       {admin.LinkStatus{Version: "v1.4.0", EntryVersion: 11}, `^\[\]$`},
+		"newer":          {admin.LinkStatus{Version: "v1.5.0", EntryVersion: 12}, `^\[\]$`},
 		"unknown":        {admin.LinkStatus{}, `^\[\]$`},
-		"down":           {admin.LinkStatus{Why: "no response", EntryVersion: 9}, `^\[\]$`},
-		"an older build": {admin.LinkStatus{Version: "v1.2.1", IsOlder: true}, `v1.2.1.*upgrade its nodes`},
-		"too old to say": {admin.LinkStatus{IsOlder: true, EntryVersion: 9}, `1.2.0 or earlier.*its nodes}]$`},
-		"not finalized":  {admin.LinkStatus{EntryVersion: 9}, `version 9 while aa uses 10.*finalize-upgrade there`},
+		"down":           {admin.LinkStatus{Why: "no response", EntryVersion: 10}, `^\[\]$`},
+		"an older build": {admin.LinkStatus{Version: "v1.3.0", IsOlder: true}, `v1.3.0.*upgrade its nodes`},
+		"not finalized":  {admin.LinkStatus{EntryVersion: 10}, `version 10 while aa uses 11.*finalize-upgrade there`},
 	} {
 		s := &admin.Status{Name: "aa", Links: []admin.LinkStatus{c.link}}
-		s.Shards = []report.Shard{{Format: &commitlog.Format{InUse: 10}}}
+		s.Shards = []report.Shard{{Format: &commitlog.Format{InUse: 11}}}
 
 		var l problemList
 		l.addOlderRegions(s)

@@ -75,7 +75,7 @@ func TestMonitorCountsOnlyFailuresOfItsTarget(t *testing.T) {
 		"regions share a URL": {
 			target: up, b: [2]error{errMisrouted, nil}, want: []string{slo.ProbeMisrouted, ok},
 		},
-		"an earlier version dies": {
+		"a region that rejects probes dies": {
 			target: up, b: [2]error{rejected, down}, want: []string{slo.ProbeRejected, slo.ProbeRejected},
 		},
 		"it is removed and stopped": {

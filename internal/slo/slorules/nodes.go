@@ -73,11 +73,9 @@ max by (region, node) (
 		w.time(24*time.Hour))
 
 	// Each voter is compared with the positions of the others some minutes ago, because they are scraped at different
-	// times. A voter without this metric can read only entries up to version 2.
+	// times.
 	behind := fmt.Sprintf(`parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset %s)
-and on (region, node, shard) parley_shard_votes == 1
-or
-(parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2`, w.time(2*time.Minute))
+and on (region, node, shard) parley_shard_votes == 1`, w.time(2*time.Minute))
 
 	// If all voters of a shard are down, only the other nodes report it: as no replicas with log.replicas, and
 	// otherwise as silence.

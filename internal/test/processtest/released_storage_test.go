@@ -15,6 +15,12 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
+// The first entry versions whose releases can pin rooms to a zone, and encrypt their storage.
+const (
+	entriesWithZones      = 4
+	entriesWithEncryption = 4
+)
+
 // A node serves the messages and files of a release from its data directory, from its backup and from its database,
 // with the release's encryption key.
 func TestReleasedStorageIsKept(t *testing.T) {
@@ -30,7 +36,7 @@ func TestReleasedStorageIsKept(t *testing.T) {
 			n := startStorageNode(t, r, unpack(t, r), database(t), "")
 			status, err := adminAt(n.adminURL).Status(t.Context())
 			require.NoError(t, err)
-			require.Equal(t, r.Entries, status.Shards[0].Format.InUse, "the entry version in the table of releases")
+			require.Equal(t, max(r.Entries, state.MinVersion), status.Shards[0].Format.InUse)
 			require.Equal(t, r.transcript(t), n.describe(), "before the upgrade is finalized")
 
 			mustRun(t, "admin", "finalize-upgrade", "--admin", n.adminURL)
@@ -77,14 +83,14 @@ func startStorageNode(t *testing.T, r releasedData, dir, database, settings stri
 	require.NoError(t, os.MkdirAll(filepath.Join(dir, "files"), 0o700))
 
 	var zone string
-	if r.Entries >= state.VersionZones {
+	if r.Entries >= entriesWithZones {
 		zone = ", zone: us"
 		settings += "\nzones: { us: [us-east] }"
 	}
 	if database != "" {
 		settings += fmt.Sprintf("\nstore: { url: %q%s }", database, zone)
 	}
-	if r.Entries >= state.VersionEncryption {
+	if r.Entries >= entriesWithEncryption {
 		settings += fmt.Sprintf("\nencryption: { key_file: %s/encryption.keys }", dir)
 	}
 
@@ -155,7 +161,7 @@ func (n *storageNode) awaitTranscript(want string) {
 // writeStorage fills dir with a node's data, files, backup and dump, and returns its transcript.
 func writeStorage(t *testing.T, r releasedData, dir string) string {
 	ctx := t.Context()
-	isEncrypted := r.Entries >= state.VersionEncryption
+	isEncrypted := r.Entries >= entriesWithEncryption
 	if isEncrypted {
 		mustRun(t, "keyring", "create", filepath.Join(dir, "encryption.keys"))
 	}
@@ -173,7 +179,7 @@ func writeStorage(t *testing.T, r releasedData, dir string) string {
 	})
 
 	backup := []string{"admin", "backup", "--out", filepath.Join(dir, "backup"), "--admin", n.adminURL}
-	if r.Entries >= state.VersionZones {
+	if r.Entries >= entriesWithZones {
 		pinned, err := n.ada.Create(ctx, wire.Create{Kind: event.ConvRoom, Name: "local", Zone: "us"})
 		require.NoError(t, err)
 		n.ada.say(pinned.ID, "this stays here")

@@ -139,7 +139,6 @@ func TestRestartRunsTheBinaryOnDiskWithoutRepeatingARecovery(t *testing.T) {
 		return parley(t, "admin", "restart", "--admin", url)
 	}
 	require.Contains(t, install("exit 3").Errors, "one: "+binary+" would not start: exit status 3")
-	require.Contains(t, install("echo unknown flag: $4; exit 2").Errors, "is an earlier version")
 
 	got := install(`echo "$@" >"$0.args"; exec ` + strconv.Quote(build(t)) + ` "$@"`)
 	require.Equal(t, "restarted: one\n", got.Out, got.Errors)

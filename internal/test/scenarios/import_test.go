@@ -333,6 +333,6 @@ func TestImportNeedsAllRegionsAndWarnsOfRetention(t *testing.T) {
 
 		w.Cut("aa", "bb")
 		_, err = w.aa.tryImport(slackimport.Options{})
-		require.ErrorContains(t, err, "cannot use imports until bb confirms")
+		require.ErrorContains(t, err, "every region must be reachable, but bb isn't")
 	})
 }

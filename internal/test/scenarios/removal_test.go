@@ -57,11 +57,9 @@ func (s *site) removeWithInterruptions(q removal.Request) {
 }
 
 // sendNewUsersTo makes a region the home of the new users who arrive at this one.
-func (s *site) sendNewUsersTo(home string) (isSet bool) {
+func (s *site) sendNewUsersTo(home string) {
 	s.t.Helper()
-	isSet, err := s.Homes.SetNewUsersHome(s.w.ctx, home)
-	require.NoError(s.t, err)
-	return isSet
+	require.NoError(s.t, s.Homes.SetNewUsersHome(s.w.ctx, home))
 }
 
 // After a region's users have moved away, new users who arrive there get the other home, even if their token names the
@@ -69,7 +67,7 @@ func (s *site) sendNewUsersTo(home string) (isSet bool) {
 func TestRegionThatIsToBeRemovedGetsNoNewUsers(t *testing.T) {
 	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
 		bb := w.bb
-		require.True(t, bb.sendNewUsersTo("cc"))
+		bb.sendNewUsersTo("cc")
 		for user, tokenHome := range map[string]string{"dan": "", "eve": "bb"} {
 			for _, s := range []*site{bb, w.aa, bb, w.cc} {
 				at, err := s.Homes.SignIn(w.ctx, user, tokenHome)

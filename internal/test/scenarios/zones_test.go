@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/storage"
@@ -144,7 +145,9 @@ func TestRegionThatARoomDoesNotListGetsNothingOfIt(t *testing.T) {
 			zones     []string
 			isAllowed bool
 		}{{"bb", []string{"ab"}, true}, {"bb", nil, false}, {"cc", []string{"ab"}, false}, {"", nil, false}} {
-			page := &linkpb.PageRequest{Conv: conv[:], Limit: 10, Region: from.region, Zones: from.zones}
+			page := &linkpb.PageRequest{
+				Conv: conv[:], Limit: 10, Region: from.region, Zones: from.zones, Purpose: new(uint32(history.ForCopy)),
+			}
 			_, err := aa.Page(w.ctx, page)
 			require.Equal(t, from.isAllowed, err == nil, "a page for %v: %v", from, err)
 			snapshot := &linkpb.IntroduceRequest{Conv: conv[:], Region: from.region, Zones: from.zones}

@@ -4,8 +4,6 @@ package sentence
 var (
 	AccountsOff = declare("accounts_off",
 		"Built-in accounts are turned off. Ask your administrator to set auth.accounts.enabled.")
-	AccountsNeedUpgrade = declare("accounts_need_upgrade",
-		"Accounts aren't available until your administrator finishes upgrading all regions.")
 	AccountCreated = declare("account_created",
 		"Your account was created. Sign in to continue.")
 	AccountNeedsInvite = declare("account_needs_invite",

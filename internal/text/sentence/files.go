@@ -17,8 +17,6 @@ var (
 		"Files of type {type} aren't allowed. Allowed types: {types}.")
 	FileOverQuota = declare("file_over_quota",
 		"You don't have enough storage left for this file. Delete messages with files to free up space.")
-	FilesNeedUpgrade = declareWithArgs("files_need_upgrade",
-		"You can't use file attachments until the server's upgrade is finalized in {region}.")
 	UploadWaitsForUser = declare("upload_waits_for_user",
 		"You're uploading too many files at once. This one will start when another finishes.")
 	UploadWaitsForServer = declare("upload_waits_for_server",

@@ -7,7 +7,7 @@
 //
 // # Guarantees
 //
-//   - An import begins only if all regions respond, and have finalized an upgrade that has feature.Import.
+//   - An import begins only if all regions respond.
 //   - A dry run can take only the steps that read.
 //   - A Session repeats a step while the service is unavailable, for up to five minutes.
 //

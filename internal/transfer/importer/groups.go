@@ -21,7 +21,7 @@ var (
 // Groups has the IDs of groups with imported history, by the key of their first imported message.
 type Groups map[string]string
 
-// FindGroups asks all regions for the imported groups of a user. It needs Target.HasGroups.
+// FindGroups asks all regions for the imported groups of a user.
 func (s *Session) FindGroups(ctx context.Context, user string) (Groups, error) {
 	return take(ctx, s, findGroupsStep, "", user)
 }

@@ -13,7 +13,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
@@ -34,7 +33,7 @@ type Target struct {
 	Regions         []string          `json:"regions"`
 	HasAccounts     bool              `json:"has_accounts"`
 	HasSingleSignOn bool              `json:"has_single_sign_on"`
-	HasGroups       bool              `json:"has_groups"`
+	HasGroups       bool              `json:"has_groups"` // always true; 1.3.0 needs it
 	SendsMail       bool              `json:"sends_mail"`
 	MaxFileBytes    int64             `json:"max_file_bytes"` // 0 without file storage
 	RetentionDays   uint32            `json:"retention_days"` // 0 for forever
@@ -51,14 +50,13 @@ func (s *Session) Target(ctx context.Context) (Target, error) {
 func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, error) {
 	days, err := im.RetentionDays(ctx)
 	public, listErr := im.Region.Rooms.ListAll(ctx, rooms.Query{Scope: logpb.RoomsQuery_PUBLIC})
-	hasGroups, groupsErr := im.Region.Peers.Has(ctx, im.Region.UserShard(event.Administrator), feature.Groups)
 
 	t := Target{
 		Region:          im.RegionName,
 		Regions:         im.AllRegions(),
 		HasAccounts:     im.SignIn.HasAccounts(),
 		HasSingleSignOn: im.SignIn.IssuerURL() != "",
-		HasGroups:       hasGroups,
+		HasGroups:       true,
 		SendsMail:       im.SignIn.SendsMail(),
 		MaxFileBytes:    im.Files.MaxBytes(),
 		RetentionDays:   days,
@@ -76,7 +74,7 @@ func (im *Importer) describeTarget(ctx context.Context, _ struct{}) (Target, err
 		}
 	}
 
-	return t, cmp.Or(err, listErr, groupsErr)
+	return t, cmp.Or(err, listErr)
 }
 
 // Conversation says how far a conversation was imported. It is the zero value if no region has it.

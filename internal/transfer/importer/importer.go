@@ -12,7 +12,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/accounts"
-	"github.com/parley-chat/parley/region/feature"
 )
 
 // Importer takes the steps of imports at a node.
@@ -49,7 +48,7 @@ func (im *Importer) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handl
 // the response has begun.
 func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool) error {
 	controller := http.NewResponseController(w)
-	if err := errors.Join(im.checkSupported(r.Context()), controller.EnableFullDuplex()); err != nil {
+	if err := errors.Join(im.checkRegions(r.Context()), controller.EnableFullDuplex()); err != nil {
 		return err
 	}
 
@@ -100,9 +99,9 @@ func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) 
 	return step.In(ctx, im, line.Region, line.Request)
 }
 
-// checkSupported returns an error unless all regions respond, and keep the mark of an imported event.
-func (im *Importer) checkSupported(ctx context.Context) error {
+// checkRegions returns an error unless all regions respond.
+func (im *Importer) checkRegions(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, regionsTimeout)
 	defer cancel()
-	return im.Region.Peers.Check(ctx, im.Region.Shards()[0], feature.Import)
+	return im.Region.Peers.CheckReachable(ctx)
 }

@@ -33,7 +33,7 @@ func (r *run) groupOrRoom(
 		users[i].User = p.user
 	}
 	group, sizeErr := event.GroupOf(users)
-	fits := sizeErr == nil && r.canWriteGroup(c, members)
+	fits := sizeErr == nil && canWriteGroup(c, members)
 
 	earlier, err := r.earlierGroup(ctx, c, members, group)
 	switch {
@@ -74,7 +74,7 @@ func (r *run) earlierGroup(
 
 // groupsOf returns a person's imported groups. It asks once in a run.
 func (r *run) groupsOf(ctx context.Context, p *person) (importer.Groups, error) {
-	if groups, ok := r.groups[p]; ok || p.standing == bot || !r.target.HasGroups {
+	if groups, ok := r.groups[p]; ok || p.standing == bot {
 		return groups, nil
 	}
 	groups, err := r.api.FindGroups(ctx, p.user)
@@ -87,11 +87,11 @@ func (r *run) groupsOf(ctx context.Context, p *person) (importer.Groups, error) 
 
 // canWriteGroup reports whether a conversation's messages may go to a group. A group has no former members, so an
 // erasure wouldn't find the messages of someone who has left it in Slack.
-func (r *run) canWriteGroup(c *conversation, members []*person) bool {
+func canWriteGroup(c *conversation, members []*person) bool {
 	for p := range c.authors {
 		if p.standing != bot && !slices.Contains(members, p) {
 			return false
 		}
 	}
-	return r.target.HasGroups
+	return true
 }

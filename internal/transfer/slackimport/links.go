@@ -31,7 +31,7 @@ var errAbandoned = errors.New("the import has ended")
 func (r *run) prepareLinks() {
 	if u, err := url.Parse(r.target.PageURL); err != nil || u.Host == "" || net.ParseIP(u.Hostname()).IsUnspecified() {
 		r.report.warnf("links to messages still lead to Slack, because the node doesn't tell its URL: " +
-			"upgrade it, and set edge.advertise")
+			"set edge.advertise")
 		return
 	}
 

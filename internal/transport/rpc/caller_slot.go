@@ -11,8 +11,7 @@ import (
 )
 
 // A caller keeps its slot in an admission.Queue while the server is busy, so that it sends no more than the server can
-// handle. A server that is only waiting says so by sending the response's headers early. Either side may be of an
-// earlier version.
+// handle. A server that is only waiting says so by sending the response's headers early.
 
 // waitingHeader tells the caller of a unary method to free its slot.
 const waitingHeader = "parley-waiting"

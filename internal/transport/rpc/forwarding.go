@@ -14,8 +14,7 @@ import (
 )
 
 // A server that forwards a call waits for a transfer that its caller can't see. So it sends an empty message for each
-// report of progress, and then the response. On the wire, a unary call is a stream of one message, so either side may
-// be of an earlier version.
+// report of progress, and then the response. On the wire, a unary call is a stream of one message.
 
 // progressHeader asks for those messages in a request, and announces them in a response.
 const progressHeader = "parley-progress"

@@ -40,7 +40,7 @@ var heartbeatService = grpc.ServiceDesc{
 // answerEcho sends a message, which takes its turn among other calls' messages. A bare status would overtake them.
 func answerEcho(_ any, stream grpc.ServerStream) error { return stream.SendMsg(emptyMessage{}) }
 
-// echo makes one round trip, and reports whether the server has answered. Earlier versions answer with a refusal.
+// echo makes one round trip, and reports whether the server has answered. A refusal is an answer too.
 func echo(ctx context.Context, conn *grpc.ClientConn) bool {
 	method := "/" + heartbeatService.ServiceName + "/Echo"
 	err := conn.Invoke(ctx, method, emptyMessage{}, emptyMessage{}, grpc.WaitForReady(true))

@@ -4129,7 +4129,7 @@ type Roster struct {
 	Reading       []string               `protobuf:"bytes,3,rep,name=reading,proto3" json:"reading,omitempty"`                                  // the regions that are reading this log now
 	Lost          []*RemovedRegion       `protobuf:"bytes,4,rep,name=lost,proto3" json:"lost,omitempty"`                                        // Meta.removed_regions
 	NewUsersHome  string                 `protobuf:"bytes,5,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`  // as in Meta
-	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                 // of the entries that the shard writes
+	Version       uint32                 `protobuf:"varint,6,opt,name=version,proto3" json:"version,omitempty"`                                 // of the entries that the shard writes; 1.3.0 needs it
 	Unused        []string               `protobuf:"bytes,4700,rep,name=unused,proto3" json:"unused,omitempty"`                                 // those of without_users whose log was never read here
 	Nodes         []*NodeList            `protobuf:"bytes,4701,rep,name=nodes,proto3" json:"nodes,omitempty"`                                   // instead of the other fields, for the query node_lists
 	WithoutUsers  []string               `protobuf:"bytes,4702,rep,name=without_users,json=withoutUsers,proto3" json:"without_users,omitempty"` // the regions that last said they had no users

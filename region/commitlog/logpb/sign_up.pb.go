@@ -165,7 +165,7 @@ func (x *SignUpRequest) GetShards() uint32 {
 // SignUpReply is the answer to a SignUpRequest.
 type SignUpReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`      // of the entries that the shard writes
+	Version       uint32                 `protobuf:"varint,1,opt,name=version,proto3" json:"version,omitempty"`      // of the entries that the shard writes; 1.3.0 needs it
 	Configured    []string               `protobuf:"bytes,2,rep,name=configured,proto3" json:"configured,omitempty"` // the list that the answering node's configuration asks for
 	Next          []string               `protobuf:"bytes,3,rep,name=next,proto3" json:"next,omitempty"`             // as in the shard's SignUpRule
 	Open          []*Reservation         `protobuf:"bytes,4,rep,name=open,proto3" json:"open,omitempty"`             // the region's own registrations that are not decided yet; read after next

@@ -87,7 +87,7 @@ func refuseDeactivated(user string) Result {
 }
 
 func (t *txn) checkAccount(a *logpb.Account) error {
-	if err := checkDecisions(a.GetDecisions()); err != nil && t.version >= VersionDecisions {
+	if err := checkDecisions(a.GetDecisions()); err != nil && t.version >= versionDecisions {
 		return err
 	}
 	if a.GetDeactivated() < 0 || a.GetReactivated() < 0 {

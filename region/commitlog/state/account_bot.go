@@ -225,7 +225,7 @@ func (t *txn) addBot(b *logpb.Bot, destinations ...string) error {
 	if err != nil {
 		return err
 	}
-	if isBot && b.GetSuspended() && t.version >= VersionGenerations {
+	if isBot && b.GetSuspended() && t.version >= versionGenerations {
 		// End the bot's sessions. The revocation isn't stored, because the bot's record implies it.
 		err = t.addRow(&RecordChanged{BotTokenRevocation(b)}, t.s.region)
 	}

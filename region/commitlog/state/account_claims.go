@@ -83,7 +83,7 @@ func (r Reader) reservations() (all []*logpb.Reservation, err error) {
 
 // isNameTaken reports whether the shard knows a user with the given name, ignoring case. That includes users who have
 // never signed in, but whom an operator has bound, deactivated or made an administrator, and the member that a failed
-// registration has left in a room before VersionSignUp.
+// registration has left in a room before versionSignUp.
 func (r Reader) isNameTaken(name string, version uint32) (bool, error) {
 	if hasLogin, err := r.hasLoginNamed(name, version); hasLogin || err != nil {
 		return true, err

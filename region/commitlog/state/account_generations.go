@@ -49,7 +49,7 @@ func (r Reader) generation(user string) (*logpb.Generation, error) {
 // from a region on an earlier version. It may have been created after the last sign-out, so it ends only with the next
 // sign-out.
 func (t *txn) hasGenerationEnded(user string, e *logpb.Generation) (bool, error) {
-	if e == nil || t.version < VersionGenerations {
+	if e == nil || t.version < versionGenerations {
 		return false, nil
 	}
 	current, err := t.generation(user)
@@ -60,7 +60,7 @@ func (t *txn) hasGenerationEnded(user string, e *logpb.Generation) (bool, error)
 // old and l.
 func (t *txn) endGeneration(old, l *logpb.Login) error {
 	current := GenerationOf(l)
-	if t.version < VersionGenerations || proto.Equal(GenerationOf(old), current) {
+	if t.version < versionGenerations || proto.Equal(GenerationOf(old), current) {
 		return nil
 	}
 

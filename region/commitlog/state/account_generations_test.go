@@ -35,7 +35,7 @@ func TestNewPasswordEndsBotsAndDigestsThatItsRegionHadNotSeen(t *testing.T) {
 		email string
 	}{
 		4:                  {[]string{"ann:cut-off", "ann:known", "ann:later", "ann:released"}, "intruder@example.net"},
-		VersionGenerations: {[]string{"ann:later"}, ""},
+		versionGenerations: {[]string{"ann:later"}, ""},
 	} {
 		rs, aa, bb := regionsWithPhone(t, version)
 		aa.do(&logpb.Command{RegisterUser: &logpb.UserHome{User: "ann", Home: "aa"}})
@@ -65,7 +65,7 @@ func TestNewPasswordEndsBotsAndDigestsThatItsRegionHadNotSeen(t *testing.T) {
 }
 
 func TestStaleCopyOfAnErasedLoginEndsNothing(t *testing.T) {
-	_, aa, _ := regionsWithPhone(t, VersionGenerations)
+	_, aa, _ := regionsWithPhone(t, versionGenerations)
 	aa.changeAnn(&logpb.LoginChange{SignsOut: true})
 	stale := aa.ann()
 	aa.changeAnn(&logpb.LoginChange{Erases: true})

@@ -58,7 +58,7 @@ func (t *txn) checkLogin(l *logpb.Login) error {
 	switch {
 	case len(l.GetHandle()) > maxClaim:
 		return fmt.Errorf("handle: want up to %d bytes", maxClaim)
-	case MayBeBot(l.GetUser()) && t.version < VersionPeople:
+	case MayBeBot(l.GetUser()) && t.version < versionPeople:
 		return errNotPerson(l.GetUser())
 	case IsClaimed(l):
 		return cmp.Or(checkClaim(l.GetUser(), l.GetClaim(), l.GetRegion()), checkLoginFields(l.GetFields()))

@@ -69,7 +69,7 @@ func RefuseBotsOf(user string) *Refusal {
 
 // mergePersonhood merges what the received account says about a person into a, and notices if a bot has the name too.
 func (t *txn) mergePersonhood(a, received *logpb.Account) error {
-	if t.version < VersionPeople || !MayBeBot(a.GetUser()) {
+	if t.version < versionPeople || !MayBeBot(a.GetUser()) {
 		return nil
 	}
 

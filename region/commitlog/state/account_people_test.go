@@ -12,7 +12,7 @@ import (
 
 // Voters of release 1.2.0 apply the same entries, and know nothing of people.
 func TestOnlyEntriesOfVersion10RecordPeople(t *testing.T) {
-	for version, wantCreator := range map[uint32]string{VersionPeople - 1: "customer", VersionPeople: ""} {
+	for version, wantCreator := range map[uint32]string{versionPeople - 1: "customer", versionPeople: ""} {
 		rs := newTestRegions(t, "aa")
 		aa := rs.at("aa")
 		aa.version = version
@@ -36,7 +36,7 @@ func TestOnlyEntriesOfVersion10HeedThePeopleInABasis(t *testing.T) {
 		User: "customer:17", Rank: logpb.Basis_MEMBER, IsPerson: true, People: []string{"customer:18"},
 	}}
 
-	for version, restsOnPrefix := range map[uint32]bool{VersionPeople - 1: true, VersionPeople: false} {
+	for version, restsOnPrefix := range map[uint32]bool{versionPeople - 1: true, versionPeople: false} {
 		rights, _ := (&txn{version: version}).needsOf(d, join)
 		for _, kind := range []logpb.Right{logpb.Right_ACTIVE_ACCOUNT, logpb.Right_MEMBERSHIP} {
 			isNeeded := slices.Contains(rights, authority.Right{Kind: kind, User: "customer"})

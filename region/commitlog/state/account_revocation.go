@@ -128,7 +128,7 @@ func (t *txn) mergeRevocations(a, b *logpb.Revocation) *logpb.Revocation {
 
 	var rows []*logpb.Pos
 	for _, x := range []*logpb.Revocation{a, b} { // an older revocation says nothing about later tokens' grants
-		if t.version >= VersionDecisions && x.GetUpto() == max(a.GetUpto(), b.GetUpto()) {
+		if t.version >= versionDecisions && x.GetUpto() == max(a.GetUpto(), b.GetUpto()) {
 			rows = lowestRows(rows, x.GetRows())
 		}
 	}

@@ -74,7 +74,7 @@ func (r Reader) isUnregistered(user string) (bool, error) {
 // temporary, so callers retry: they have already checked the user with signup.Agreement.CheckUser, or have heard of the
 // user from another region.
 func (t *txn) refuseIfUnregistered(user string) (Result, error) {
-	if t.version < VersionSignUp || !t.isShardOf(user) || !IsRegistrationOnly(t.s.meta.GetSignUpRule()) {
+	if t.version < versionSignUp || !t.isShardOf(user) || !IsRegistrationOnly(t.s.meta.GetSignUpRule()) {
 		return Result{}, nil
 	}
 	if isNew, err := t.isUnregistered(user); !isNew || err != nil {

@@ -19,7 +19,7 @@ func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 		Active:   x.GetActive(),
 		Held:     x.GetHeld(),
 		Since:    t.now,
-		ForDrain: x.GetForDrain() && t.version >= VersionDrains,
+		ForDrain: x.GetForDrain() && t.version >= versionDrains,
 	})
 }
 

@@ -151,7 +151,7 @@ func (r Reader) appendUsers(page []*logpb.Listed, names []string, q *logpb.ListQ
 		if err != nil {
 			return nil, err
 		}
-		isPerson := !isBot || seen[user] > 0 // before VersionPeople, only the last-seen time shows that
+		isPerson := !isBot || seen[user] > 0 // before versionPeople, only the last-seen time shows that
 		if !isPerson || len(page) == int(q.GetLimit()) {
 			continue
 		}

@@ -18,7 +18,7 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 		return refuse(BadRequest, "measured: not supported in entries of version 1"), nil
 	}
 
-	if next := x.GetHeartbeat(); next != nil && t.version >= VersionHeartbeats {
+	if next := x.GetHeartbeat(); next != nil && t.version >= versionHeartbeats {
 		last, err := t.Heartbeat()
 		if err != nil {
 			return Result{}, err

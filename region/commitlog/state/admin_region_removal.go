@@ -35,7 +35,7 @@ func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
 	}
 
 	t.s.meta.RemovedRegions = all
-	if t.version >= VersionSignUp && !x.GetForget() {
+	if t.version >= versionSignUp && !x.GetForget() {
 		t.markLostInSignUpRule(x.GetRegion())
 	}
 	return Result{}, nil

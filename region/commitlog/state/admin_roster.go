@@ -33,7 +33,7 @@ func checkRegionRecord(x *logpb.RegionRecord) error { return event.CheckRegion(x
 // recordRegion lists this region, records the removal of another, or adds what another knows of this one's lost logs.
 func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 	isOwn := x.GetRegion() == t.s.region
-	if isOwn && len(x.GetLostLogs()) > 0 && t.version >= VersionLostLogs {
+	if isOwn && len(x.GetLostLogs()) > 0 && t.version >= versionLostLogs {
 		return Result{}, t.mergeRegion(&logpb.RegionRecord{Region: x.GetRegion(), LostLogs: x.GetLostLogs()})
 	}
 	if checkRegionRecord(x) != nil || x.GetIsRemoved() == isOwn {
@@ -53,7 +53,7 @@ func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 	if isOwn && old.GetIsRemoved() && t.s.meta.GetNewUsersHome() == "" {
 		next.Generation++
 	}
-	if x.GetIsLost() && !isOwn && t.version >= VersionLostLogs {
+	if x.GetIsLost() && !isOwn && t.version >= versionLostLogs {
 		p, err := t.linkPosition(x.GetRegion())
 		if err != nil {
 			return Result{}, err
@@ -74,7 +74,7 @@ func (t *txn) mergeRegion(x *logpb.RegionRecord, destinations ...string) error {
 
 	endsGeneration := x.GetGeneration() == old.GetGeneration() && x.GetIsRemoved() && !old.GetIsRemoved()
 	isChange := x.GetGeneration() > old.GetGeneration() || endsGeneration
-	if t.version >= VersionLostLogs {
+	if t.version >= versionLostLogs {
 		x = combineRegionRecords(x, old)
 		isChange = !proto.Equal(x, old)
 		t.stopIfLost(x)

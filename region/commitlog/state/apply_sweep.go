@@ -22,7 +22,7 @@ func (t *txn) startSweep() {
 		meta.Unindexed = []byte{tableNotifications}
 	case t.version >= versionArchivedVisits && meta.GetVersion() < versionArchivedVisits:
 		meta.Unindexed = []byte{tableDirectory}
-	case t.version >= VersionCurrentState && meta.GetVersion() < VersionCurrentState:
+	case t.version >= versionCurrentState && meta.GetVersion() < versionCurrentState:
 		meta.Unindexed = []byte{tableExcluded}
 	case t.version >= versionEarlyReactions && meta.GetVersion() < versionEarlyReactions:
 		meta.Unindexed = []byte{tableStanding}

@@ -30,9 +30,9 @@ var releasedVersions = []additions{
 		},
 		records: []string{"homes"},
 	},
-	2: {effects: 2, commands: []string{"measurements"}},
+	2: {effects: 1, commands: []string{"measurements"}},
 	3: {
-		effects: 18,
+		effects: 17,
 		commands: []string{
 			"revoke_tokens", "read_marks", "change_room", "compact", "reader_position", "prepare_move", "moving",
 			"failover", "put_bot", "removed_files", "export_position", "index_threads", "put_profile", "invitation",
@@ -41,7 +41,7 @@ var releasedVersions = []additions{
 		records: []string{"_revocations", "_profiles", "_bots", "_notifications", "_notices"},
 	},
 	4: {
-		effects: 28,
+		effects: 25,
 		commands: []string{
 			"create_pinned_room", "report_message", "resolve_reports", "delete_message", "set_retention",
 			"advance_retention", "expire_events", "audit", "seen", "configure_room", "administer_room", "empty_room",
@@ -58,20 +58,20 @@ var releasedVersions = []additions{
 		},
 	},
 	5: {
-		effects: 18,
+		effects: 16,
 		commands: []string{
 			"erase_reported_texts", "finalize_deletion", "import_history", "keep_records", "refund_mail", "renew_bot",
 			"set_sign_up_rule",
 		},
 	},
 	6: {
-		effects:  15,
+		effects:  14,
 		commands: []string{"check_position", "expire_roaming", "set_home_exemption"},
 		records:  []string{"_exemptions"},
 	},
-	7: {effects: 14},
-	8: {effects: 17, records: []string{"_duplicates"}},
-	9: {effects: 6, commands: []string{"record_region"}, records: []string{"_regions"}},
+	7: {effects: 13},
+	8: {effects: 16, records: []string{"_duplicates"}},
+	9: {effects: 5, commands: []string{"record_region"}, records: []string{"_regions"}},
 	10: {
 		effects:  15,
 		commands: []string{"list_node", "set_drain", "update_grace", "use_partition"},

@@ -9,7 +9,7 @@ import (
 
 // createUnpinned creates a conversation without a zone, or finds the existing one.
 func (t *txn) createUnpinned(m *logpb.ConversationChange) (Result, error) {
-	if id, err := event.ConvFromBytes(m.GetConv()); err == nil && id.IsPinned() && t.version >= VersionZones {
+	if id, err := event.ConvFromBytes(m.GetConv()); err == nil && id.IsPinned() && t.version >= versionZones {
 		return refuse(BadRequest, "conv: %s is the ID of a pinned room: want a zone", id), nil
 	}
 	return t.createConversation(m, nil)
@@ -75,10 +75,10 @@ func (t *txn) createConversation(m *logpb.ConversationChange, zone *logpb.Zone) 
 		return refuse(BadRequest, "members: want the creator, %q, among them", m.GetBy()), nil
 	}
 
-	if t.version >= VersionRooms && c.kind == event.ConvRoom {
+	if t.version >= versionRooms && c.kind == event.ConvRoom {
 		return t.createRoom(c, m, members)
 	}
-	if t.version >= VersionEncryption && c.kind == event.ConvDM {
+	if t.version >= versionEncryption && c.kind == event.ConvDM {
 		return t.createDirect(c, m.GetBy(), members)
 	}
 	return t.changeMembers(c, m.GetBy(), event.KindJoin, members)

@@ -18,7 +18,7 @@ import (
 
 // otherDirect returns the encrypted counterpart of a plain direct conversation or vice versa, or nil.
 func (t *txn) otherDirect(c *conversation) (*conversation, error) {
-	if c.kind != event.ConvDM || t.version < VersionEncryption {
+	if c.kind != event.ConvDM || t.version < versionEncryption {
 		return nil, nil
 	}
 	plain, encrypted := c.id.DirectPair()

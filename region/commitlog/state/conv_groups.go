@@ -9,10 +9,10 @@ import (
 
 // A group is a direct conversation of three to nine users, whose ID marks it as a group. It differs only in having no
 // blocks. A region at an earlier version treats its replica like any other direct conversation, so it stores the same
-// events and lets nobody change the members. It may accept a block, which has no effect from VersionGroups on.
+// events and lets nobody change the members. It may accept a block, which has no effect from versionGroups on.
 
 // isGroup reports whether the rules of groups apply to a conversation.
-func (t *txn) isGroup(id event.Conv) bool { return t.version >= VersionGroups && id.IsGroup() }
+func (t *txn) isGroup(id event.Conv) bool { return t.version >= versionGroups && id.IsGroup() }
 
 // checkGroup returns an error if a new conversation has a group's ID, but its kind or members don't match that ID.
 func (t *txn) checkGroup(id event.Conv, kind string, members []*logpb.Member) error {

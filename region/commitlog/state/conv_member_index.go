@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 )
 
-// tableMembership keeps a leave forever, because an earlier join may still arrive. From VersionCurrentState on,
+// tableMembership keeps a leave forever, because an earlier join may still arrive. From versionCurrentState on,
 // tableMember has a copy of the current memberships, so that readers don't pay for former members.
 
 func memberKey(conv event.Conv, user string) []byte {
@@ -28,7 +28,7 @@ func (r Reader) eachMember(conv event.Conv, firstUser string, f func(*logpb.Memb
 
 // indexMember updates tableMember after a membership has changed.
 func (t *txn) indexMember(conv event.Conv, m *logpb.Membership) error {
-	if t.version < VersionCurrentState {
+	if t.version < versionCurrentState {
 		return nil
 	}
 

@@ -26,7 +26,7 @@ func (s *testRegion) checkMemberIndex(conv event.Conv) {
 }
 
 func TestMembersAreListedThroughoutAnUpgrade(t *testing.T) {
-	r := newAgedRoom(t, VersionCurrentState-1)
+	r := newAgedRoom(t, versionCurrentState-1)
 	defer r.w.close()
 	r.remove(r.conv, "a0", "a1")
 	require.Equal(t, []string{"a0"}, r.names(r.conv))

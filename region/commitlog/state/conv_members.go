@@ -237,7 +237,7 @@ func (t *txn) applyMemberEvent(
 	row.Info = info
 
 	received := membershipsIn(e)
-	if e.Kind == event.KindJoin && (t.version < VersionDecisions || !isUndo(e)) {
+	if e.Kind == event.KindJoin && (t.version < versionDecisions || !isUndo(e)) {
 		if err := t.raiseReadMarks(c, received, e.Before.With(e.Origin, e.Seq)); err != nil {
 			return err
 		}

@@ -79,7 +79,7 @@ func isUndo(e *event.Event) bool { return string(e.Data) == event.Undo }
 
 // decisionOf returns the decision that an event represents, or nil.
 func (t *txn) decisionOf(c *conversation, e *event.Event) *logpb.Decision {
-	if t.version < VersionDecisions || c.kind != event.ConvRoom || e.Kind == event.KindMessage {
+	if t.version < versionDecisions || c.kind != event.ConvRoom || e.Kind == event.KindMessage {
 		return nil
 	}
 	changes := t.changesIn(e)

@@ -156,7 +156,7 @@ func (t *txn) addAccountDecisions(a *logpb.Account, received []*logpb.Decision, 
 ) {
 	for _, d := range received {
 		i, isKnown := slices.BinarySearchFunc(a.GetDecisions(), d, byIdentity)
-		if t.version < VersionDecisions || isKnown || (!isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region) {
+		if t.version < versionDecisions || isKnown || (!isReplicated && event.RegionOf(d.GetOrigin()) != t.s.region) {
 			continue
 		}
 
@@ -200,7 +200,7 @@ func (t *txn) judgeAccount(a *logpb.Account, added []*logpb.Decision) (map[autho
 
 	touched := make(map[authority.Right]bool)
 	ledger := authority.NewLedger(all)
-	ledger.SkipsSpareGrants = t.version >= VersionSpareGrants
+	ledger.SkipsSpareGrants = t.version >= versionSpareGrants
 	for _, x := range ledger.Resolve(t.needsOf) {
 		if x.GetUser() == a.GetUser() {
 			touched[authority.RightOf(x.RightChange)] = true

@@ -15,7 +15,7 @@ import (
 
 // actAs sets the basis of the current command's events to a user's rank in a room. c may be nil unless rank is OWNER.
 func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
-	if t.version < VersionDecisions {
+	if t.version < versionDecisions {
 		return nil
 	}
 
@@ -29,7 +29,7 @@ func (t *txn) actAs(c *conversation, user string, rank logpb.Basis_Rank) error {
 	}
 	t.basis = &logpb.Basis{User: user, Rank: rank, Row: t.s.meta.GetRows() + 1}
 	t.basis.IsPerson = person == user && IsPerson(account)
-	t.basis.SkipsSpareGrants = t.version >= VersionSpareGrants
+	t.basis.SkipsSpareGrants = t.version >= versionSpareGrants
 	t.basis.AccountSeen = raiseToCover(nil, account.GetDecisions())
 	if rank != logpb.Basis_OWNER {
 		return nil
@@ -56,7 +56,7 @@ func (t *txn) actAsMember(c *conversation, m *logpb.Member) error {
 // actAsAdministrator is actAs for an administrator, or for an operator if user is "". The request may come from a
 // region that hasn't yet learned that the user has lost the role.
 func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
-	if user == "" || t.version < VersionDecisions {
+	if user == "" || t.version < versionDecisions {
 		return nil, nil
 	}
 	account, err := t.Account(user)
@@ -146,7 +146,7 @@ func (t *txn) peopleIn(d *logpb.Decision) (people []string, err error) {
 func (t *txn) creatorIn(b *logpb.Basis, user string) string {
 	_, isListed := slices.BinarySearch(b.GetPeople(), user)
 	isAuthor := user == b.GetUser() && b.GetIsPerson()
-	if t.version >= VersionPeople && (isListed || isAuthor) {
+	if t.version >= versionPeople && (isListed || isAuthor) {
 		return ""
 	}
 	return BotCreator(user)

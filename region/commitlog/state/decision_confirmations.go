@@ -24,7 +24,7 @@ const confirmationPrefix = "confirmed "
 // even without a replica of the room.
 func (t *txn) mustRecord(c *conversation) (bool, error) {
 	if t.version < versionConfirmations {
-		return t.version >= VersionDecisions && len(c.regionsWithEvents(t.s.region)) > 0, nil
+		return t.version >= versionDecisions && len(c.regionsWithEvents(t.s.region)) > 0, nil
 	}
 	regions, err := t.knownRegions(c)
 	return len(regions) > 0, err

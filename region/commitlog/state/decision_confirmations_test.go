@@ -105,7 +105,7 @@ func TestConfirmationLosesToAConcurrentRestriction(t *testing.T) {
 func TestRegionsOfVersions5And6AgreeAboutAConfirmation(t *testing.T) {
 	for _, old := range []string{"aa", "bb"} {
 		interleave(t, old, func(t *testing.T, aa, bb, _, _ *testRegion) {
-			aa.w.at(old).version = VersionDecisions
+			aa.w.at(old).version = versionDecisions
 			room := roomOfTwoOwners(bb, "a0")
 			aa.do(setBan(room, event.Administrator, "b1", true))
 			bb.add(room, "b1", "b7")

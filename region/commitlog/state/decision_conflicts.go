@@ -170,7 +170,7 @@ func (t *txn) mayOutdate(d, undo *logpb.Decision) bool {
 
 // mergeDecisions stores the decisions of a snapshot. The state of a new replica agrees with them already.
 func (t *txn) mergeDecisions(c *conversation, decisions []*logpb.Decision, isNewReplica bool) error {
-	if t.version < VersionDecisions || c.kind != event.ConvRoom {
+	if t.version < versionDecisions || c.kind != event.ConvRoom {
 		return nil
 	}
 

@@ -275,7 +275,7 @@ func TestRoomsAndAccountsFollowTheirDecisions(t *testing.T) {
 		defer rs.close()
 		if rapid.Bool().Draw(t, "upgrading") {
 			for _, s := range rs.sites[:rapid.IntRange(1, 3).Draw(t, "earlier")] {
-				s.version, s.meta.Version = VersionDecisions, VersionDecisions
+				s.version, s.meta.Version = versionDecisions, versionDecisions
 			}
 		}
 		room := rs.at("aa").publicRoom("tea", "a0", "a9", "b9", "c9", "b0", "c0", "b0:x") // a9, b9 and c9 stay

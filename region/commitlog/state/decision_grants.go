@@ -118,7 +118,7 @@ func (t *txn) trackMemberEvent(c *conversation, e *event.Event, source eventSour
 
 	if e.Kind == event.KindJoin {
 		for _, backer := range backersOf(e) {
-			if t.version < VersionDecisions {
+			if t.version < versionDecisions {
 				if err := t.set(admissionKey(backer, e), nil); err != nil {
 					return err
 				}
@@ -333,7 +333,7 @@ func (t *txn) writeEvictions() error {
 	pending := t.evictions
 	t.comparisons = nil
 	t.evictions = nil
-	t.isEvicting = t.version >= VersionDecisions
+	t.isEvicting = t.version >= versionDecisions
 	defer func() { t.isEvicting = false }()
 
 	for len(pending) > 0 {

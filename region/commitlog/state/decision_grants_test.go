@@ -166,7 +166,7 @@ func TestWhatARemovedMemberLetsInDuringAPartitionEnds(t *testing.T) {
 				aa.w.tick()
 
 				want, s := []string{"a0", "b1", "c0", "c2"}, aa.w.at(first)
-				if aa.version < VersionDecisions { // the stamps decide
+				if aa.version < versionDecisions { // the stamps decide
 					want = slices.Insert(want, 3, "c1")
 				}
 				for _, from := range []*testRegion{bb, aa} {

@@ -23,7 +23,7 @@ func (s *testRegion) upgrade() {
 // While bb is cut off, aa bans b0, takes more decisions than a snapshot of version 5 has, and adds the first member in
 // cc. In bb, b0 adds the friend c1.
 func TestNewReplicaKeepsAnOldRestriction(t *testing.T) {
-	for name, version := range map[string]uint32{"with all decisions": Version, "with the latest": VersionDecisions} {
+	for name, version := range map[string]uint32{"with all decisions": Version, "with the latest": versionDecisions} {
 		t.Run(name, func(t *testing.T) {
 			rs := newTestRegions(quiet{t}, regions...)
 			defer rs.close()
@@ -48,7 +48,7 @@ func TestNewReplicaKeepsAnOldRestriction(t *testing.T) {
 
 			aa.pull(cc, all, true)
 			aa.upgrade()
-			cc.meta.Version = VersionDecisions
+			cc.meta.Version = versionDecisions
 			cc.upgrade()
 			cc.pull(aa, all, true)
 			snapshot, err := cc.ConversationSnapshot(room)
@@ -139,7 +139,7 @@ func TestSnapshotThatLeavesDecisionsOutSaysWhich(t *testing.T) {
 
 // bb has given up on the ban of b1, lifts a ban of its own, adds her, and gets the first ban after all.
 func TestGrantDoesNotOverrideALostRestriction(t *testing.T) {
-	for _, version := range []uint32{Version, VersionDecisions} {
+	for _, version := range []uint32{Version, versionDecisions} {
 		rs := newTestRegions(t, "aa", "bb")
 		aa, bb := rs.at("aa"), rs.at("bb")
 		aa.version, aa.meta.Version = version, version

@@ -164,7 +164,7 @@ func (t *txn) summarizeCauses(causes []*authority.Change) (kept []*logpb.Inherit
 				Row:          b.GetRow(),
 				AccountSeen:  b.GetAccountSeen(),
 				Deactivation: b.GetDeactivation(),
-				IsPerson:     b.GetIsPerson() && t.version >= VersionPeople,
+				IsPerson:     b.GetIsPerson() && t.version >= versionPeople,
 			},
 		})
 	}

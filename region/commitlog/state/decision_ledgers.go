@@ -55,7 +55,7 @@ func (t *txn) judge(c *conversation) (ledger *authority.Ledger, flipped []author
 		ledger = authority.NewLedger(decisions)
 		ledger.HeedsGaps = t.version >= versionUnseen
 		ledger.HeedsInheritance = t.version >= versionInheritance
-		ledger.SkipsSpareGrants = t.version >= VersionSpareGrants
+		ledger.SkipsSpareGrants = t.version >= versionSpareGrants
 		t.s.ledgers[c.id] = ledger
 		t.s.countChanges(c.id, ledger.CountChanges())
 	}

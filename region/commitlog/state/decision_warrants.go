@@ -25,7 +25,7 @@ import (
 
 // administratorWarrant returns the warrant for the next row. It returns nil for an operator, whose name is "".
 func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error) {
-	if user == "" || t.version < VersionDecisions {
+	if user == "" || t.version < versionDecisions {
 		return nil, nil, nil
 	}
 
@@ -71,7 +71,7 @@ func aboutRoom(conv []byte) string {
 // hasLostAdministrator reports whether the decisions about an administrator's account void a warrant, which may be nil.
 // If they don't, a later decision may, so it indexes the record's key for judgeWarrantsOf.
 func (t *txn) hasLostAdministrator(w *logpb.Warrant, key []byte) (bool, error) {
-	if w == nil || t.version < VersionDecisions {
+	if w == nil || t.version < versionDecisions {
 		return false, nil
 	}
 	account, err := t.Account(w.GetBasis().GetUser())
@@ -128,7 +128,7 @@ func (t *txn) extendErasure(l *logpb.Login, copies ...*logpb.Login) {
 	for _, c := range copies {
 		reset := LoginField(c, FieldReset)
 		isErased := reset != nil && reset.GetStamp() <= l.GetErased() && bytes.Equal(c.GetClaim(), l.GetClaim())
-		if isErased && t.version >= VersionDecisions {
+		if isErased && t.version >= versionDecisions {
 			l.Erased = max(l.GetErased(), LatestLoginStamp(c))
 		}
 	}
@@ -141,7 +141,7 @@ func endedLink(f *logpb.LoginField) *logpb.LoginField {
 
 // tokenWarrant completes the warrant in a user's command, which names only the token and generation, for the next row.
 func (t *txn) tokenWarrant(user string, w *logpb.Warrant) *logpb.Warrant {
-	if w == nil || t.version < VersionDecisions {
+	if w == nil || t.version < versionDecisions {
 		return nil
 	}
 	basis := &logpb.Basis{User: user, Row: t.s.meta.GetRows() + 1, SinceTs: t.now}
@@ -156,7 +156,7 @@ func grantorPrefix(tokenID string) []byte { return tokenUsePrefix("\x00" + token
 // hasLostToken reports whether a stored revocation voids a warrant, which may be nil. If none does, a later revocation
 // may, so it indexes the token for endVoidGrants.
 func (t *txn) hasLostToken(w *logpb.Warrant) (bool, error) {
-	if w == nil || t.version < VersionDecisions {
+	if w == nil || t.version < versionDecisions {
 		return false, nil
 	}
 
@@ -182,7 +182,7 @@ func voids(x *logpb.Revocation, w *logpb.Warrant) bool {
 
 // endVoidGrants ends the stored bots and invitations that a revocation voids.
 func (t *txn) endVoidGrants(x *logpb.Revocation) error {
-	if len(x.GetRows()) == 0 || t.version < VersionDecisions {
+	if len(x.GetRows()) == 0 || t.version < versionDecisions {
 		return nil
 	}
 	if x.GetTokenId() == "" {
@@ -227,7 +227,7 @@ func (t *txn) auditVoidInvitation(x *logpb.Invitation) error {
 
 // withRows returns a copy of a revocation that this region writes, with the region's read position in each log.
 func (t *txn) withRows(x *logpb.Revocation) (*logpb.Revocation, error) {
-	if t.version < VersionDecisions {
+	if t.version < versionDecisions {
 		return x, nil
 	}
 	rows, err := t.readPositions()

@@ -17,7 +17,7 @@ func botOfToken(user, tokenID string) *logpb.Command {
 func TestBotEndsOnlyWithASignOutThatHadNotSeenIt(t *testing.T) {
 	for version, want := range map[uint32][]string{
 		4:                {"ann:approved", "ann:known", "ann:phone", "ann:spared"},
-		VersionDecisions: {"ann:known", "ann:spared"},
+		versionDecisions: {"ann:known", "ann:spared"},
 	} {
 		rs, aa, bb := regionsWithPhone(t, version)
 		bb.do(botOfToken("ann:known", FieldDevice+"phone"))

@@ -13,7 +13,7 @@ import (
 // records (e2e_signed_records.go). An encrypted direct conversation is a direct conversation like any other here.
 
 func (t *txn) isEncrypted(c *conversation) bool {
-	return t.version >= VersionEncryption && c.id.IsEncrypted()
+	return t.version >= versionEncryption && c.id.IsEncrypted()
 }
 
 // checkCiphertext refuses a user's event in an encrypted conversation if it contains anything that the server could

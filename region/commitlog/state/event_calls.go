@@ -6,7 +6,7 @@ import (
 )
 
 // isCall reports whether an event records a call, under the rules of the entry's version.
-func (t *txn) isCall(e *event.Event) bool { return t.version >= VersionCalls && e.IsCall() }
+func (t *txn) isCall(e *event.Event) bool { return t.version >= versionCalls && e.IsCall() }
 
 // earlierReport returns the idempotency key with which any member has reported the same start or end of a call, or nil.
 // Both users may report the end, and disagree about it. If two regions each accept a report before receiving the

@@ -34,7 +34,7 @@ func (s *testRegion) endCall(conv event.Conv, from, kind string) Result {
 
 func TestCallFromAnotherRegionReopensTheConversationAndEndsOnce(t *testing.T) {
 	t.Parallel()
-	aa, bb, dm := startDirect(t, VersionCalls)
+	aa, bb, dm := startDirect(t, versionCalls)
 	bb.do(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: dm[:], By: "b0", Kind: LeaveDM}})
 	missed := aa.endCall(dm, "a0", event.KindCallMissed)
 	aa.w.replicateAll(true)
@@ -52,7 +52,7 @@ func TestCallFromAnotherRegionReopensTheConversationAndEndsOnce(t *testing.T) {
 // A released voter must compute the same state from the entries of its version.
 func TestCallsHaveNoEffectInEarlierVersions(t *testing.T) {
 	t.Parallel()
-	aa, bb, dm := startDirect(t, VersionCalls-1)
+	aa, bb, dm := startDirect(t, versionCalls-1)
 	aa.endCall(dm, "a0", event.KindCallMissed)
 	aa.w.replicateAll(true)
 	require.False(t, bb.endCall(dm, "b0", event.KindCallDeclined).Dup)

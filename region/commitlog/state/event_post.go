@@ -26,7 +26,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		e.Mentions = x.GetMentions()
 		e.Forwarded = x.GetForwarded()
 	}
-	e.InThread = x.GetInThread() && t.version >= VersionThreads
+	e.InThread = x.GetInThread() && t.version >= versionThreads
 	changesRoom := e.ChangesRoom() && t.version >= versionRoomChanges
 	if e.ServerMade() || changesRoom || e.Kind == event.KindDup || e.Kind == event.KindLost {
 		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
@@ -63,7 +63,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		return refuse(Moved, "the home region of %s is %s", e.From, member.GetHome()), err
 	}
 
-	asMember := x.GetAsMember() && t.version >= VersionParticipants
+	asMember := x.GetAsMember() && t.version >= versionParticipants
 	if asMember {
 		member = &logpb.Member{User: e.From, Home: member.GetHome(), Role: event.RoleMember}
 	}

@@ -219,7 +219,7 @@ func (t *txn) mergeRetention(x *logpb.Retention, destinations ...string) error {
 // accept the winner too.
 func (t *txn) settleRetention(x, old *logpb.Retention) (*logpb.Retention, error) {
 	isCopy := len(x.GetConv()) == 0 && t.s.meta.GetBootstrap().GetShard() != 0
-	if t.version < VersionDecisions || isCopy {
+	if t.version < versionDecisions || isCopy {
 		x.Warrant = nil
 		x.FirstTs = 0
 		return x, nil

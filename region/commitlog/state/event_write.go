@@ -31,7 +31,7 @@ type eventSource struct {
 // writeEvent writes an event of any origin, with all its effects. The event must be next in its origin's sequence, lie
 // in a gap, or lie below the history start.
 func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) error {
-	if e.Stored && e.Kind == event.KindSetting && t.version >= VersionMissingContent {
+	if e.Stored && e.Kind == event.KindSetting && t.version >= versionMissingContent {
 		t.recordAsLost(c, e.ID()) // an earlier version has trimmed it, and it can't be applied without its text
 		return nil
 	}
@@ -137,7 +137,7 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 	if err := t.addRow(row, destinations...); err != nil {
 		return err
 	}
-	if e.Stored && t.version >= VersionMissingContent {
+	if e.Stored && t.version >= versionMissingContent {
 		c.missingRow = t.s.meta.GetRows()
 	}
 
@@ -184,7 +184,7 @@ func union(a, b []string) []string {
 
 // isListed reports whether a conversation list may show e as the latest event, under the rules of a version.
 func isListed(e *event.Event, version uint32) bool {
-	return e.Kind == event.KindMessage || e.ServerMade() || (e.IsCall() && version >= VersionCalls)
+	return e.Kind == event.KindMessage || e.ServerMade() || (e.IsCall() && version >= versionCalls)
 }
 
 // writeServerEvent writes an event that the server creates.

@@ -54,7 +54,7 @@ func (t *txn) removeEmail(x *logpb.NotificationSettings) {
 	x.Email = ""
 	x.EmailCode = nil
 	x.EmailIssued = 0
-	if t.version >= VersionGenerations {
+	if t.version >= versionGenerations {
 		x.EmailGeneration = nil
 	}
 }

@@ -78,7 +78,7 @@ func TestNoticesFollowTheirUser(t *testing.T) {
 }
 
 func TestNoticesRecordWhatIsShownFromVersion9(t *testing.T) {
-	for version, isStored := range map[uint32]bool{VersionCorrections - 1: false, VersionCorrections: true} {
+	for version, isStored := range map[uint32]bool{versionCorrections - 1: false, versionCorrections: true} {
 		rs := newTestRegions(t, "aa")
 		aa, conv := rs.at("aa"), event.NewRoom()
 		aa.version = version

@@ -159,7 +159,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 		if x.GetEmail() != "" { // an unsubscribe link sent to the old address must not affect the new address
 			settings.UnsubscribeKey = ""
 		}
-		if t.version >= VersionGenerations {
+		if t.version >= versionGenerations {
 			var err error
 			if settings.EmailGeneration, err = t.generation(x.GetUser()); err != nil {
 				return Result{}, err
@@ -278,7 +278,7 @@ func (t *txn) putNotifications(x *logpb.NotificationSettings) error {
 
 // sendNotifications sends a user's settings to the home and the next home in u, unless they have the settings already.
 func (t *txn) sendNotifications(u *logpb.UserHome) error {
-	if t.version < VersionNotifications {
+	if t.version < versionNotifications {
 		return nil
 	}
 

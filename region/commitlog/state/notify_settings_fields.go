@@ -130,7 +130,7 @@ func (t *txn) mergeNotifications(x *logpb.NotificationSettings, from string) err
 	if err != nil {
 		return err
 	}
-	if t.version < VersionGenerations { // released binaries drop the field
+	if t.version < versionGenerations { // released binaries drop the field
 		x = proto.CloneOf(x)
 		x.EmailGeneration = nil
 		old.EmailGeneration = nil

@@ -12,7 +12,7 @@ import (
 
 // supportedNotices returns x without the fields that the entry's version lacks.
 func (t *txn) supportedNotices(x *logpb.Notices) *logpb.Notices {
-	if t.version >= VersionCorrections {
+	if t.version >= versionCorrections {
 		return x
 	}
 
@@ -26,7 +26,7 @@ func (t *txn) supportedNotices(x *logpb.Notices) *logpb.Notices {
 
 // requestReviews asks this shard's leader to review the notices of some users.
 func (t *txn) requestReviews(users ...string) error {
-	if len(users) == 0 || t.version < VersionCorrections {
+	if len(users) == 0 || t.version < versionCorrections {
 		return nil
 	}
 	return t.addRow(&RecordChanged{&logpb.Notices{Review: users}}, t.s.region)

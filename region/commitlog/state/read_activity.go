@@ -85,13 +85,13 @@ func (m *activityMerge) take() (same []activityCandidate, err error) {
 	return same, err
 }
 
-// Activity returns a page of a user's activity, or nil if the log has no activity index yet.
+// Activity returns a page of a user's activity.
 func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err error) {
 	r, done := r.consistent() // otherwise the result could include messages from after the user was removed
 	defer func() { err = errors.Join(err, done()) }()
 
 	meta, err := r.Meta()
-	if err != nil || meta.GetVersion() < versionActivity {
+	if err != nil {
 		return nil, err
 	}
 	joined, err := r.currentConversations(q.GetUser())

@@ -236,13 +236,10 @@ func TestUpgradeIndexesEarlierActivity(t *testing.T) {
 	}
 	aa.append(commands...)
 	aa.mention(room, "a1", "last", "a0")
-	page, err := aa.Activity(&logpb.ActivityQuery{User: "a0", Limit: 1})
-	require.NoError(t, err)
-	require.Nil(t, page)
 	require.Zero(t, aa.countActivityKeys(), "voters of an earlier version must have the same state")
 
 	aa.indexAll(versionActivity)
-	page, err = aa.Activity(&logpb.ActivityQuery{User: "a0", Limit: 50})
+	page, err := aa.Activity(&logpb.ActivityQuery{User: "a0", Limit: 50})
 	require.NoError(t, err)
 	require.Len(t, page.GetItems(), 1, "a query examines a limited number of candidates")
 	aa.requireActivity("a0", "mention last*", "mention first*")

@@ -8,7 +8,7 @@ import (
 )
 
 // Reading messages in their current state must not cost more because they were once edited, answered or deleted. From
-// VersionCurrentState on, three indexes therefore follow each change of an event:
+// versionCurrentState on, three indexes therefore follow each change of an event:
 //
 //   - The bitmaps in read_selection.go skip the events that aren't shown.
 //   - tableStanding lists the replies in each thread and the reactions to each event, without deleted ones.
@@ -43,12 +43,12 @@ func standingKey(e *event.Event) []byte {
 // threads and tableMembership.
 func (r Reader) hasStandingIndex() (bool, error) {
 	meta, err := r.Meta()
-	return meta.GetVersion() >= VersionCurrentState && !lacksIndexes(meta), err
+	return meta.GetVersion() >= versionCurrentState && !lacksIndexes(meta), err
 }
 
 // indexCurrent adds an event to the indexes, once it is stored and counted in its thread.
 func (t *txn) indexCurrent(e *event.Event) error {
-	if t.version < VersionCurrentState || (isPlainMessage(e) && e.Ref.IsZero()) {
+	if t.version < versionCurrentState || (isPlainMessage(e) && e.Ref.IsZero()) {
 		return nil
 	}
 
@@ -62,7 +62,7 @@ func (t *txn) indexCurrent(e *event.Event) error {
 
 // reindexCurrent updates the indexes after an event was deleted or has become a dup. e is nil if it was removed.
 func (t *txn) reindexCurrent(old, e *event.Event) error {
-	if t.version < VersionCurrentState {
+	if t.version < versionCurrentState {
 		return nil
 	}
 

@@ -127,13 +127,13 @@ func TestOpeningARoomCostsTheSameWhateverItsPast(t *testing.T) {
 			}
 			limit := 1.5 * allocations(Version, 210)
 			require.Less(t, allocations(Version, 1100), limit)
-			require.Less(t, allocations(VersionCurrentState-1, 1100), limit, "after an upgrade")
+			require.Less(t, allocations(versionCurrentState-1, 1100), limit, "after an upgrade")
 		})
 	}
 }
 
 func TestPageReadsAThreadOnceWhileTheIndexIsBuilt(t *testing.T) {
-	r := newAgedRoom(t, VersionCurrentState-1)
+	r := newAgedRoom(t, versionCurrentState-1)
 	defer r.w.close()
 	replies := r.write(100, event.Event{Kind: event.KindMessage, Ref: r.mention, Text: "reply"})
 	r.version = Version

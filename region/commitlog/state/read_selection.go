@@ -64,7 +64,7 @@ func (r Reader) exclusionsOf(e *event.Event) (exclusions, error) {
 // has a bit for each sequence number, and each higher level has a bit for each word below it that is full. Skipping a
 // million events therefore takes a few reads.
 //
-// The bitmaps only speed readers up. They lack the events from before VersionCurrentState until those are indexed.
+// The bitmaps only speed readers up. They lack the events from before versionCurrentState until those are indexed.
 
 const wordBits = 64
 

@@ -245,7 +245,7 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		}
 	}
 	if v.Last != nil && v.Last.InThread {
-		isInRoom := func(e *event.Event) bool { return isListed(e, VersionCalls) && !e.InThread }
+		isInRoom := func(e *event.Event) bool { return isListed(e, versionCalls) && !e.InThread }
 		if v.LastInRoom, err = preview(r.latestWhere(c, RoomEntries, isInRoom)); err != nil {
 			return err
 		}

@@ -55,7 +55,7 @@ func (t *txn) isReturningAuthor(c *conversation, old, membership *logpb.Membersh
 	if t.version >= versionStandby && !membership.GetLeft() && membership.GetNextHome() == t.s.region {
 		return true // this region may be the standby, and must not depend on another region
 	}
-	if t.version >= VersionGrace && old.GetLeft() && needsReplicaIn(membership, t.s.region) {
+	if t.version >= versionGrace && old.GetLeft() && needsReplicaIn(membership, t.s.region) {
 		return true // the user's leave may have canceled their backfill
 	}
 	return old != nil && (t.hasMovedHere(membership) ||
@@ -108,7 +108,7 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 		if err != nil || e.Conv != id || e.Seq > c.historyStart.Get(e.Origin) {
 			return refuse(BadRequest, "event %d: want an unmodified one from below the history start: %v", i, err), nil
 		}
-		if e.Stored && t.version < VersionMissingContent {
+		if e.Stored && t.version < versionMissingContent {
 			return refuse(BadRequest, "the content of event %s is missing: finalize the upgrade to copy it as missing",
 				e.ID()), nil
 		}
@@ -118,9 +118,9 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			e.Thread = event.ID{}
 			e.Forwarded = ""
 		}
-		e.InThread = e.InThread && t.version >= VersionThreads
-		e.Imported = e.Imported && t.version >= VersionImport
-		if t.version < VersionDecisions {
+		e.InThread = e.InThread && t.version >= versionThreads
+		e.Imported = e.Imported && t.version >= versionImport
+		if t.version < versionDecisions {
 			e.Basis = nil
 		}
 		events[i] = e
@@ -239,7 +239,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 
 // checkUnneeded refuses a drop if the replica may have been needed since the history region confirmed its own.
 func (t *txn) checkUnneeded(c *conversation, x *logpb.DropReplica) *Refusal {
-	if t.version >= VersionGrace && x.GetGraceSince() != 0 {
+	if t.version >= versionGrace && x.GetGraceSince() != 0 {
 		if x.GetGraceSince() != c.grace.GetSince() {
 			return refuse(Conflict, "%s: the grace period has ended or begun again", c.id).Refusal
 		}

@@ -33,7 +33,7 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 	if err != nil {
 		return Result{}, err
 	}
-	if batch.GetAhead() > 0 && t.version >= VersionReadAhead {
+	if batch.GetAhead() > 0 && t.version >= versionReadAhead {
 		return t.replicateAhead(from, p, batch)
 	}
 
@@ -50,7 +50,7 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 	}
 
 	p.Row = batch.GetUpto()
-	if t.version >= VersionTenures {
+	if t.version >= versionTenures {
 		p.Tenure = batch.GetTenure()
 	}
 	p.Reconcile = slices.ContainsFunc(batch.GetItems(), (*logpb.ReplicationItem).GetReconcile)
@@ -112,7 +112,7 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 		case item.GetReconcile(): // see replicate
 		case item.GetLost() != nil:
 			refusal, err = p.planLost(item.GetLost())
-		case item.GetReadMark().GetThread() != nil && p.t.version >= VersionThreads:
+		case item.GetReadMark().GetThread() != nil && p.t.version >= versionThreads:
 			refusal, err = p.planThreadMark(item)
 		case item.GetReadMark() != nil:
 			refusal, err = p.planReadMark(item)
@@ -163,7 +163,7 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 	if err == nil && p.t.version >= versionRoomChanges {
 		err = checkAttributes(snapshot)
 	}
-	if err == nil && p.t.version >= VersionDecisions {
+	if err == nil && p.t.version >= versionDecisions {
 		err = checkDecisions(snapshot.GetDecisions())
 	}
 	if err == nil && p.t.version >= versionAllDecisions {
@@ -279,9 +279,9 @@ func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
 		e.Thread = event.ID{}
 		e.Forwarded = ""
 	}
-	e.InThread = e.InThread && p.t.version >= VersionThreads
-	e.Imported = e.Imported && p.t.version >= VersionImport
-	if p.t.version < VersionDecisions {
+	e.InThread = e.InThread && p.t.version >= versionThreads
+	e.Imported = e.Imported && p.t.version >= versionImport
+	if p.t.version < versionDecisions {
 		e.Basis = nil
 	}
 

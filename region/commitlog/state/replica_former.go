@@ -110,7 +110,7 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 	// The home regions that the sender names will get the leave event. If this snapshot overtook that event, the users'
 	// clients would never receive the event. In a restore, the log that would have sent the event is lost.
 	informed := []string{from}
-	if t.version < VersionRestoredLeaves || !t.isRestoringConversation() {
+	if t.version < versionRestoredLeaves || !t.isRestoringConversation() {
 		for _, membership := range snapshot.GetMemberships() {
 			informed = union(informed, []string{membership.GetMember().GetHome(), membership.GetNextHome()})
 		}
@@ -136,7 +136,7 @@ func (t *txn) applyLeaves(from string, c *conversation, snapshot *logpb.Conversa
 
 // keepLeaves stores the ended memberships of a conversation that is unknown here, for withKeptLeaves.
 func (t *txn) keepLeaves(conv event.Conv, leaves []*logpb.Membership) error {
-	if t.version < VersionRestore {
+	if t.version < versionRestore {
 		return nil
 	}
 
@@ -156,7 +156,7 @@ func (t *txn) keepLeaves(conv event.Conv, leaves []*logpb.Membership) error {
 // withKeptLeaves returns the memberships with which a replica starts, preceded by any newer leaves that keepLeaves has
 // stored.
 func (t *txn) withKeptLeaves(conv event.Conv, memberships []*logpb.Membership) (all []*logpb.Membership, err error) {
-	if t.version >= VersionRestore {
+	if t.version >= versionRestore {
 		err = t.eachMembership(conv, "", func(leave *logpb.Membership) bool {
 			all = append(all, leave)
 			return true
@@ -177,7 +177,7 @@ func (t *txn) withKeptLeaves(conv event.Conv, memberships []*logpb.Membership) (
 
 // keepDeletion records the deletion of an event in a conversation that is unknown here.
 func (t *txn) keepDeletion(conv event.Conv, id event.ID) error {
-	if t.version < VersionRestore {
+	if t.version < versionRestore {
 		return nil
 	}
 	if err := t.set(idKey(tablePendingDeletion, conv, id), nil); err != nil {

@@ -79,7 +79,7 @@ func (r Reader) hasReasonToStore(c *conversation) (bool, error) {
 // replaces, which may be nil, was the last one to need it.
 func (t *txn) updateNeed(c *conversation, old, membership *logpb.Membership) error {
 	switch {
-	case t.version < VersionGrace:
+	case t.version < versionGrace:
 		return nil
 	case needsReplicaIn(membership, t.s.region):
 		c.grace = nil

@@ -227,11 +227,11 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 		former = &logpb.PositionCheck{Origin: read.GetOrigin(), Row: read.GetRow(), Tenure: read.GetTenure()}
 	}
 	p = &logpb.LinkPosition{Origin: batch.GetOrigin(), Row: batch.GetUpto(), Ahead: p.GetAhead()}
-	if t.version >= VersionTenures {
+	if t.version >= versionTenures {
 		p.Tenure = batch.GetTenure()
 		p.Former = former
 	}
-	if t.version >= VersionZones {
+	if t.version >= versionZones {
 		p.Zones = batch.GetReconciliation().GetZones()
 	}
 	return Result{}, t.put(linkKey(from), p)
@@ -240,7 +240,7 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 // keepsPosition reports whether a batch is from a reconciliation that runs while the link keeps reading. Such a
 // reconciliation fetches what the other region has read from a third, lost region.
 func (t *txn) keepsPosition(batch *logpb.ReplicationBatch) bool {
-	return t.version >= VersionRemoval && batch.GetReconciliation().GetKeepsPosition()
+	return t.version >= versionRemoval && batch.GetReconciliation().GetKeepsPosition()
 }
 
 // forwardHeads sends the heads of each conversation whose events were fetched to the other regions with a replica.

@@ -34,7 +34,7 @@ func init() {
 		content: keptInRow,
 		restore: notRestored("the database lists this region's users, and the other regions know who has moved"),
 	}, {
-		since:   VersionRevocations,
+		since:   versionRevocations,
 		carrier: carriedIn("_revocations", func(e *logpb.Envelope) **logpb.Revocation { return &e.Revocation }),
 		key:     keyedBy(tableRevocation, revocationKey),
 		merge:   mergedBy(checkRevocation, (*txn).addRevocation),
@@ -44,7 +44,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restoreTokens, expires: typed((*logpb.Revocation).GetExpires)},
 	}, {
-		since:   VersionBindings,
+		since:   versionBindings,
 		carrier: carriedIn("_bindings", func(e *logpb.Envelope) **logpb.Binding { return &e.Binding }),
 		key:     byUser(tableBinding),
 		merge:   mergedBy(checkBinding, (*txn).addBinding),
@@ -54,7 +54,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restoreCredentials},
 	}, {
-		since:   VersionLogins,
+		since:   versionLogins,
 		carrier: carriedIn("_logins", func(e *logpb.Envelope) **logpb.Login { return &e.Login }),
 		key:     byUser(tableLogin),
 		merge:   plannedBy((*itemPlan).planLogin),
@@ -74,7 +74,7 @@ func init() {
 		content: onlyUserInRow,
 		restore: restoreRule{step: restoreRest},
 	}, {
-		since:   VersionEncryption,
+		since:   versionEncryption,
 		carrier: carriedIn("_records", func(e *logpb.Envelope) **logpb.SignedSet { return &e.RecordSet }),
 		key:     keyedByAll(signedSetKeys, tableSignedSet, tableSignedRecord).decodedBy(Reader.decodeSignedSet),
 		merge:   plannedBy((*itemPlan).planSignedSet),
@@ -84,7 +84,7 @@ func init() {
 		content: leftOutOfRow(withoutTexts, Reader.addTexts),
 		restore: restoreRule{step: restoreSignedSets},
 	}, {
-		since:   VersionRetention,
+		since:   versionRetention,
 		carrier: carriedIn("_retention", func(e *logpb.Envelope) **logpb.Retention { return &e.Retention }),
 		key:     keyedBy(tableRetention, keyOfRetention).decodedBy(Reader.decodeRetention),
 		merge:   plannedBy((*itemPlan).planRetention),
@@ -104,7 +104,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restoreTokens},
 	}, {
-		since:   VersionAccounts,
+		since:   versionAccounts,
 		carrier: carriedIn("_accounts", func(e *logpb.Envelope) **logpb.Account { return &e.Account }),
 		key:     byUser(tableAccount),
 		merge:   plannedBy((*itemPlan).planAccount),
@@ -114,7 +114,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restoreAccounts},
 	}, {
-		since: VersionNotifications,
+		since: versionNotifications,
 		carrier: carriedIn("_notifications",
 			func(e *logpb.Envelope) **logpb.NotificationSettings { return &e.Notifications }),
 		key:     byUser(tableNotifications),
@@ -125,7 +125,7 @@ func init() {
 		content: onlyUserInRow,
 		restore: restoreRule{step: restoreSettings, redact: typed(withoutEmailCode)},
 	}, {
-		since:   VersionNotifications,
+		since:   versionNotifications,
 		carrier: carriedIn("_notices", func(e *logpb.Envelope) **logpb.Notices { return &e.Notices }),
 		key:     keyedByAll(noticeKeys, tableNotice).decodedBy(Reader.decodeNotice),
 		merge:   plannedBy((*itemPlan).planNotices),
@@ -155,7 +155,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restoreRest, expires: typed(reportExpiry)},
 	}, {
-		since:   VersionRoaming,
+		since:   versionRoaming,
 		carrier: carriedIn("_exemptions", func(e *logpb.Envelope) **logpb.HomeExemption { return &e.Exemption }),
 		key:     byUser(tableExemption),
 		merge:   mergedBy(checkExemption, (*txn).addExemption),
@@ -175,7 +175,7 @@ func init() {
 		content: keptInRow,
 		restore: notRestored("a region that restores both events finds them again, and other regions have the rest"),
 	}, {
-		since:   VersionRoster,
+		since:   versionRoster,
 		carrier: carriedIn("_regions", func(e *logpb.Envelope) **logpb.RegionRecord { return &e.Region }),
 		key:     keyedBy(tableRegion, regionKey),
 		merge:   mergedBy(checkRegionRecord, (*txn).mergeRegion),
@@ -185,7 +185,7 @@ func init() {
 		content: keptInRow,
 		restore: restoreRule{step: restorePolicies},
 	}, {
-		since:   VersionNodeLists,
+		since:   versionNodeLists,
 		carrier: carriedIn("_nodes", func(e *logpb.Envelope) **logpb.NodeList { return &e.NodeList }),
 		key:     keyedBy(tableNodeList, nodeListKey),
 		merge:   mergedBy(checkNodeList, (*txn).mergeNodeList),

@@ -96,7 +96,7 @@ func (t *txn) recordIssuedID() {
 
 // beginTenure records the tenure of an entry, if it is new.
 func (t *txn) beginTenure(tenure uint64) error {
-	if t.version < VersionTenures || tenure <= t.s.meta.GetTenure() {
+	if t.version < versionTenures || tenure <= t.s.meta.GetTenure() {
 		return nil
 	}
 

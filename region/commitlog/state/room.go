@@ -121,7 +121,7 @@ func (t *txn) mergeAttributes(c *conversation, snapshot *logpb.ConversationSnaps
 		return nil
 	}
 
-	if x := snapshot.GetImported(); x != nil && t.version >= VersionImport {
+	if x := snapshot.GetImported(); x != nil && t.version >= versionImport {
 		c.mergeImported(x)
 		t.markDirty(c)
 	}

@@ -251,7 +251,7 @@ func (t *txn) evictIfBanned(c *conversation, user string, join *event.Event) err
 		l = lapseFrom(l, joined)
 	}
 
-	if t.version >= VersionDecisions { // the ban itself voids whatever the user has backed
+	if t.version >= versionDecisions { // the ban itself voids whatever the user has backed
 		t.evictions = append(t.evictions, eviction{c: c, user: user, joined: joined, by: l.GetBy()})
 		return nil
 	}

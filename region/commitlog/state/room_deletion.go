@@ -191,7 +191,7 @@ func (r Reader) DeletedRoom() (id event.Conv, err error) {
 func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ *Refusal, _ error) {
 	id := ConvOf(item, p.t.version)
 	snapshot := item.GetSnapshot()
-	if id.IsZero() || p.t.version < VersionRooms {
+	if id.IsZero() || p.t.version < versionRooms {
 		return false, nil, nil
 	}
 

@@ -84,7 +84,7 @@ func (r Reader) isInScope(c *conversation, scope logpb.RoomsQuery_Scope) (bool, 
 
 // indexRoom updates the directory after a room's name, topic or settings may have changed.
 func (t *txn) indexRoom(c *conversation) error {
-	if t.version < VersionRooms || c.kind != event.ConvRoom {
+	if t.version < versionRooms || c.kind != event.ConvRoom {
 		return nil
 	}
 
@@ -124,7 +124,7 @@ func (v *rawValue) UnmarshalVT(value []byte) error {
 }
 
 // sweepRoom adds the room that is stored under the given tableConv key to the directory. The room may predate
-// VersionRooms.
+// versionRooms.
 func (t *txn) sweepRoom(key []byte) error {
 	c, err := t.loadConversation(event.Conv(key[1:]))
 	if err != nil || c == nil {

@@ -67,13 +67,13 @@ func (t *txn) changeInvitation(x *logpb.InvitationChange) (Result, error) {
 	if err != nil {
 		return refuse(BadRequest, "conv: %v", err), nil
 	}
-	isPublicJoin := x.GetJoins() != nil && t.version >= VersionRooms
+	isPublicJoin := x.GetJoins() != nil && t.version >= versionRooms
 	if secret := x.GetInvitation().GetSecret(); (secret == "" && !isPublicJoin) || len(secret) > maxSecret {
 		return refuse(BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
 	}
 
 	switch {
-	case x.GetJoins() != nil && x.GetStep() != logpb.InvitationChange_WHOLE && t.version >= VersionSignUp:
+	case x.GetJoins() != nil && x.GetStep() != logpb.InvitationChange_WHOLE && t.version >= versionSignUp:
 		return t.joinInSteps(conv, x)
 	case x.GetJoins() != nil:
 		return t.useInvitation(conv, x.GetInvitation().GetSecret(), x.GetJoins())
@@ -137,7 +137,7 @@ func (t *txn) addInvitation(x *logpb.Invitation, w *logpb.Warrant) error {
 		return err
 	}
 
-	if w != nil && t.version >= VersionDecisions {
+	if w != nil && t.version >= versionDecisions {
 		x.Warrant = w
 		if isVoid {
 			return t.auditVoidInvitation(x)

@@ -41,7 +41,7 @@ func TestEndedInvitationIsRefused(t *testing.T) {
 }
 
 func TestNewcomerSpendsAUseBeforeEnteringTheRoom(t *testing.T) {
-	for _, version := range []uint32{VersionSignUp - 1, VersionSignUp} {
+	for _, version := range []uint32{versionSignUp - 1, versionSignUp} {
 		aa, _, _ := newRoomRegions(t)
 		aa.version = version
 		room := aa.room("a0")
@@ -55,7 +55,7 @@ func TestNewcomerSpendsAUseBeforeEnteringTheRoom(t *testing.T) {
 		aa.do(setBan(room, event.Administrator, "a3", true))
 		require.Equal(t, Forbidden, take(logpb.InvitationChange_SPEND, "a3"))
 		require.Empty(t, take(logpb.InvitationChange_SPEND, "a1"))
-		require.Equal(t, version < VersionSignUp, aa.CheckMember(room, "a1") == nil)
+		require.Equal(t, version < versionSignUp, aa.CheckMember(room, "a1") == nil)
 		require.Equal(t, NotFound, take(logpb.InvitationChange_SPEND, "a2"))
 		require.Empty(t, take(logpb.InvitationChange_ENTER, "a1"))
 		require.Equal(t, []string{"a0", "a1"}, aa.names(room))

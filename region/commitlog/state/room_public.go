@@ -150,7 +150,7 @@ func (t *txn) addNewcomer(u *logpb.UserHome) error {
 
 	isPerson := !isBot && !strings.HasPrefix(u.GetUser(), ProbePrefix)
 	isFromElsewhere := u.GetHome() != t.s.region && u.GetMoves() == 0
-	if t.version < VersionRooms || !t.isShardOf(u.GetUser()) || !isPerson || isFromElsewhere {
+	if t.version < versionRooms || !t.isShardOf(u.GetUser()) || !isPerson || isFromElsewhere {
 		return nil
 	}
 	x := &logpb.Newcomer{User: u.GetUser(), Home: u.GetHome()}

@@ -58,7 +58,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 	if err := t.confirmRole(c, m.GetBy(), role, owners); err != nil || len(given) == 0 {
 		return Result{}, err
 	}
-	if role == event.RoleMember && (c.successor == "" || t.version < VersionDecisions) {
+	if role == event.RoleMember && (c.successor == "" || t.version < versionDecisions) {
 		if isOwned, err := t.hasOwner(c, rankBot, given); err != nil || !isOwned {
 			return refuseWith(Forbidden, sentence.RoomNeedsOwner), err
 		}

@@ -155,7 +155,7 @@ func TestConcurrentJoinKeepsARole(t *testing.T) {
 	})
 	for _, old := range []string{"aa", "bb"} {
 		interleave(t, "version 5 in "+old, func(t *testing.T, aa, bb, _, _ *testRegion) {
-			aa.w.at(old).version = VersionDecisions
+			aa.w.at(old).version = versionDecisions
 			room := story(aa, bb)
 			aa.w.replicateAll(true)
 			require.Equal(t, []string{"a0", "c1"}, aa.w.at(old).owners(room))

@@ -15,10 +15,10 @@ func (t *txn) seniorityOf(m *logpb.Membership) event.Place {
 	return placeOr(t.sinceOf(m), membershipPlace(m))
 }
 
-// sinceOf returns Membership.since. Before VersionDecisions, a snapshot may contain a value that other voters can't
+// sinceOf returns Membership.since. Before versionDecisions, a snapshot may contain a value that other voters can't
 // read.
 func (t *txn) sinceOf(m *logpb.Membership) *logpb.Place {
-	if t.version < VersionDecisions {
+	if t.version < versionDecisions {
 		return nil
 	}
 	return m.GetSince()

@@ -16,25 +16,25 @@ var roomSettings = settingTable{{
 	off:   event.SettingPrivate,
 	right: logpb.Right_PUBLIC_ROOM,
 	grant: event.SettingPublic,
-	since: VersionRooms,
+	since: versionRooms,
 }, {
 	on:    event.SettingAnnouncement,
 	off:   event.SettingDiscussion,
 	right: logpb.Right_DISCUSSION_ROOM,
 	grant: event.SettingDiscussion,
-	since: VersionRooms,
+	since: versionRooms,
 }, {
 	on:    event.SettingArchived,
 	off:   event.SettingUnarchived,
 	right: logpb.Right_UNARCHIVED_ROOM,
 	grant: event.SettingUnarchived,
-	since: VersionRooms,
+	since: versionRooms,
 }, {
 	on:    event.SettingDefault,
 	off:   event.SettingOptional,
 	right: logpb.Right_DEFAULT_ROOM,
 	grant: event.SettingDefault,
-	since: VersionRooms,
+	since: versionRooms,
 }}
 
 // roomDeletion is decided and undone like a setting. But no request can restore a room, and the state stores a deletion
@@ -109,9 +109,9 @@ func SettingText(setting string, isOn bool) string {
 	return s.off
 }
 
-// SettingsVersion returns the first entry version that knows the settings with these texts, and at least VersionRooms.
+// SettingsVersion returns the first entry version that knows the settings with these texts, and at least versionRooms.
 func SettingsVersion(texts ...string) uint32 {
-	version := uint32(VersionRooms)
+	version := uint32(versionRooms)
 	for _, text := range texts {
 		s, _ := roomSettings.byText(text)
 		version = max(version, s.since)

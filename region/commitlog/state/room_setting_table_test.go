@@ -25,7 +25,7 @@ func TestEverySettingIsDeclaredInFull(t *testing.T) {
 		require.NotContains(t, rights, s.right, "%v: want a right of its own", s)
 		rights = append(rights, s.right)
 		require.True(t, s.has(s.grant), "%v: want one of its texts as the grant", s)
-		require.True(t, VersionRooms <= s.since && s.since <= Version, "%v: want an entry version", s)
+		require.True(t, versionRooms <= s.since && s.since <= Version, "%v: want an entry version", s)
 	}
 }
 

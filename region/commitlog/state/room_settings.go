@@ -16,7 +16,7 @@ import (
 // isRoomChange reports whether an event changes a room in the current entry.
 func (t *txn) isRoomChange(e *event.Event) bool {
 	return t.version >= versionRoomChanges && e.IsRoomChange() &&
-		(e.Kind != event.KindSetting || t.version >= VersionRooms)
+		(e.Kind != event.KindSetting || t.version >= versionRooms)
 }
 
 // configureRoom changes the settings or bans of a room, or deletes it, for an owner.
@@ -201,7 +201,7 @@ func settingPlace(s *logpb.RoomSetting) event.Place {
 
 // mergeSettings applies the settings in a snapshot.
 func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
-	if t.version < VersionRooms {
+	if t.version < versionRooms {
 		return
 	}
 	for _, s := range x.GetLatest() {

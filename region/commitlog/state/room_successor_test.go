@@ -86,7 +86,7 @@ func TestHeirKeepsTheRoomIfOnlyAJuniorMemberReturns(t *testing.T) {
 func TestRegionsOfVersions5And6AgreeAboutAnHeir(t *testing.T) {
 	for _, old := range []string{"aa", "cc"} {
 		interleave(t, old, func(t *testing.T, aa, bb, cc, _ *testRegion) {
-			aa.w.at(old).version = VersionDecisions
+			aa.w.at(old).version = versionDecisions
 			room := aa.publicRoom("tea", "a0", "c0")
 			aa.setRole("", "b0", true)
 			aa.w.replicateAll(true)
@@ -141,7 +141,7 @@ func TestUpgradeListsInheritedDecisionsUnderTheirAccounts(t *testing.T) {
 	rs := newTestRegions(t, "aa", "bb", "cc")
 	defer rs.close()
 	aa, bb, cc := rs.at("aa"), rs.at("bb"), rs.at("cc")
-	aa.version = VersionDecisions
+	aa.version = versionDecisions
 	room := aa.publicRoom("tea", "a0", "c0")
 	aa.setRole("", "b0", true)
 	rs.replicateAll(true)
@@ -149,7 +149,7 @@ func TestUpgradeListsInheritedDecisionsUnderTheirAccounts(t *testing.T) {
 	cc.pull(bb, all, true)
 	cc.do(configure(room, "c0", event.SettingAnnouncement))
 	rs.replicateAll(true)
-	aa.meta.Version = VersionDecisions
+	aa.meta.Version = versionDecisions
 	aa.upgrade()
 	rs.replicateAll(true)
 	want, err := cc.authoredBy("a0", tableDecision)
@@ -278,7 +278,7 @@ func TestVersion5KeepsAnHeirAfterAVoidRemoval(t *testing.T) {
 	for _, old := range [][]string{{"aa"}, {"bb"}, {"cc"}, {"aa", "bb", "cc", "dd"}} {
 		interleave(t, fmt.Sprint(old), func(t *testing.T, aa, bb, _, _ *testRegion) {
 			for _, region := range old {
-				aa.w.at(region).version = VersionDecisions
+				aa.w.at(region).version = versionDecisions
 			}
 			room := coOwnedRoom(aa)
 			aa.do(role(room, "a0", event.RoleMember, "b0"))

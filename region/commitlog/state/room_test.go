@@ -98,7 +98,7 @@ func TestRoomsFromBeforeTheUpgradeAreListed(t *testing.T) {
 	room := s.publicRoom("old", "a0")
 	require.Equal(t, Unsupported, s.try(configure(room, "a0", event.SettingPublic)))
 	require.Empty(t, s.listed(logpb.RoomsQuery_ALL, ""))
-	s.indexAll(VersionRooms)
+	s.indexAll(versionRooms)
 	require.Equal(t, []string{"old"}, s.listed(logpb.RoomsQuery_ALL, ""))
 	require.Empty(t, s.listed(logpb.RoomsQuery_PUBLIC, ""), "version 3 ignores settings")
 }
@@ -284,7 +284,7 @@ func TestRegionThatFinalizesLateGetsSettingsAndDeletions(t *testing.T) {
 	bb.say(archived, "b0", "still allowed")
 	require.False(t, bb.isBuried(deleted))
 
-	bb.indexAll(VersionRooms)
+	bb.indexAll(versionRooms)
 	aa.w.replicateAll(true)
 	require.Equal(t, Forbidden, bb.try(attempt(archived, "b0", event.KindMessage, event.ID{})))
 	bb.checkBuried(deleted)

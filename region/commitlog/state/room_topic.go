@@ -24,7 +24,7 @@ func (t *txn) changeTopic(c *conversation, m *logpb.ConversationChange) (Result,
 
 // setTopic sets a room's topic, unless a newer topic is stored. The same topic without text means that it was erased.
 func (t *txn) setTopic(c *conversation, topic *logpb.Topic) {
-	isErased := t.version >= VersionEraseTopics && c.topic.GetText() != "" && topic.GetText() == "" &&
+	isErased := t.version >= versionEraseTopics && c.topic.GetText() != "" && topic.GetText() == "" &&
 		topicPlace(c.topic) == topicPlace(topic)
 	if isErased {
 		t.recordDeletion()
@@ -41,14 +41,14 @@ func topicPlace(x *logpb.Topic) event.Place {
 
 // isErasableTopic reports whether e sets a room's topic, and the current entry can delete it.
 func (t *txn) isErasableTopic(e *event.Event) bool {
-	return t.version >= VersionEraseTopics && e.Kind == event.KindTopic && e.IsRoomChange()
+	return t.version >= versionEraseTopics && e.Kind == event.KindTopic && e.IsRoomChange()
 }
 
 // removeTopic writes an event that removes a room's topic on behalf of its author, unless the room has a different
 // topic by now. Unlike the deletion, that event also reaches clients' headers and regions of earlier versions.
 func (t *txn) removeTopic(c *conversation, author string, topic *logpb.Topic) error {
 	isCurrent := c.topic.GetText() != "" && topicPlace(c.topic) == topicPlace(topic)
-	if t.version < VersionEraseTopics || !isCurrent || len(c.heads) == 0 {
+	if t.version < versionEraseTopics || !isCurrent || len(c.heads) == 0 {
 		return nil
 	}
 	_, err := t.writeServerEvent(c, &event.Event{From: author, Kind: event.KindTopic})
@@ -58,7 +58,7 @@ func (t *txn) removeTopic(c *conversation, author string, topic *logpb.Topic) er
 // topicOf returns the topic that an event sets.
 func (t *txn) topicOf(e *event.Event) *logpb.Topic {
 	topic := &logpb.Topic{Text: e.Text, Ts: e.Stamp.Packed(), N: uint32(e.Stamp.N), Origin: e.Origin}
-	if t.version >= VersionEraseTopics {
+	if t.version >= versionEraseTopics {
 		topic.Seq = e.Seq
 	}
 	if t.version >= versionTopicAuthors && e.Text != "" {
@@ -88,7 +88,7 @@ func (t *txn) eraseTopic(c *conversation, id event.ID, target *event.Event) erro
 	}
 
 	old := c.topic
-	if t.version >= VersionEraseTopics && old != nil && id == (event.ID{Origin: old.GetOrigin(), Seq: old.GetSeq()}) {
+	if t.version >= versionEraseTopics && old != nil && id == (event.ID{Origin: old.GetOrigin(), Seq: old.GetSeq()}) {
 		t.setTopic(c, &logpb.Topic{Ts: old.GetTs(), N: old.GetN(), Origin: old.GetOrigin(), Seq: old.GetSeq()})
 		return t.indexRoom(c)
 	}
@@ -98,7 +98,7 @@ func (t *txn) eraseTopic(c *conversation, id event.ID, target *event.Event) erro
 // mergeTopic applies the topic in a snapshot, whose sender may not have known that it was erased.
 func (t *txn) mergeTopic(c *conversation, topic *logpb.Topic) error {
 	t.setTopic(c, topic)
-	if t.version < VersionEraseTopics || topic.GetText() == "" {
+	if t.version < versionEraseTopics || topic.GetText() == "" {
 		return nil
 	}
 

@@ -31,7 +31,7 @@ func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 
 // checkZone refuses a conversation that this region may not store, and a zone that contradicts the ID.
 func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
-	if t.version < VersionZones || (zone == nil && !id.IsPinned()) {
+	if t.version < versionZones || (zone == nil && !id.IsPinned()) {
 		return nil
 	}
 
@@ -49,7 +49,7 @@ func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
 
 // zoneOf returns the zone of a snapshot. Earlier versions do not support zones.
 func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
-	if t.version < VersionZones {
+	if t.version < versionZones {
 		return nil
 	}
 	return snapshot.GetZone()
@@ -58,7 +58,7 @@ func (t *txn) zoneOf(snapshot *logpb.ConversationSnapshot) *logpb.Zone {
 // haveZonesChanged reports whether a reconciliation covers different zones than the reconciliation that set position p.
 // If so, the rows read since then may have left out rooms that the region needs now.
 func (t *txn) haveZonesChanged(p *logpb.LinkPosition, x *logpb.Reconciliation) bool {
-	return t.version >= VersionZones && !slices.Equal(p.GetZones(), x.GetZones())
+	return t.version >= versionZones && !slices.Equal(p.GetZones(), x.GetZones())
 }
 
 // checkHomesInZone refuses a join to a pinned room if the latest known home of one of its users is outside the zone.
@@ -127,7 +127,7 @@ func noticesWithin(record ReplicatedRecord, allows Residency) (ReplicatedRecord,
 // addNoticesRow sends a region the notice changes that it may store, if there are any.
 func (t *txn) addNoticesRow(x *logpb.Notices, region string) error {
 	part, err := noticesWithin(x, func(room event.Conv, _ *logpb.Zone) (bool, error) {
-		if t.version < VersionZones {
+		if t.version < versionZones {
 			return true, nil
 		}
 		c, err := t.loadConversation(room)

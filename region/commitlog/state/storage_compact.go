@@ -147,7 +147,7 @@ func (t *txn) setReaderPosition(x *logpb.ReaderPosition) (Result, error) {
 	}
 
 	p.Region = x.GetRegion()
-	if x.HasUsers != nil && t.version >= VersionUnusedRegions {
+	if x.HasUsers != nil && t.version >= versionUnusedRegions {
 		p.HasUsers = new(x.GetHasUsers())
 		return Result{}, t.put(readerKey(x.GetRegion()), p)
 	}

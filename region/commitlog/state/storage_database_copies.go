@@ -50,8 +50,8 @@ type restoredTable struct {
 func restoredTables() []restoredTable {
 	tables := []restoredTable{
 		{tableReadMark, versionDMSettings, restoreBlocks},
-		{tableConv, VersionRooms, restoreTombstones},
-		{tableThreadMark, VersionThreads, restoreThreadMarks},
+		{tableConv, versionRooms, restoreTombstones},
+		{tableThreadMark, versionThreads, restoreThreadMarks},
 	}
 	for _, k := range recordKinds {
 		for _, table := range k.key.tables {
@@ -75,11 +75,7 @@ func CopyPrefixes(version uint32) (early, late [][]byte) {
 			late = append(late, []byte{t.table})
 		}
 	}
-
-	if version >= VersionRestore {
-		early = slices.Insert(early, 0, []byte{tableAccount})
-	}
-	return early, late
+	return slices.Insert(early, 0, []byte{tableAccount}), late
 }
 
 // DirectCopiesPrefix returns the key prefix of a direct conversation's database copies. They can only be restored to a

@@ -20,7 +20,7 @@ import (
 // restoreFromDatabase writes what the region's database has kept from a lost log. It skips what the log has already.
 // The regions with a replica fetch what they lack, as after a reconciliation.
 func (t *txn) restoreFromDatabase(batch *logpb.ReplicationBatch) (Result, error) {
-	if t.version >= VersionRestore {
+	if t.version >= versionRestore {
 		t.restoreStep = batch.GetRestoreStep()
 		defer func() { t.restoreStep = logpb.RestoreStep_RESTORE_STEP_UNSPECIFIED }()
 	}

@@ -43,7 +43,7 @@ func (s *testRegion) flushRangeTombstones() (n uint64) {
 
 func TestChoresOfAQuietShardWriteNoRangeTombstones(t *testing.T) {
 	const day = 24 * 60 * 60 * 1000
-	for _, version := range []uint32{VersionDecisions, Version} {
+	for _, version := range []uint32{versionDecisions, Version} {
 		s, _ := newCrowd(t, 0)
 		s.version, s.meta.Version = version, version
 		defer s.Snapshot().Close() // keeps Pebble from dropping tombstones

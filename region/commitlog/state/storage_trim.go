@@ -146,7 +146,7 @@ func (t *txn) isLastMessage(c *conversation, e *event.Event) (bool, error) {
 
 // isPreviewedEdit reports whether an event is the latest edit of a message that a conversation list shows.
 func (t *txn) isPreviewedEdit(c *conversation, e *event.Event) (bool, error) {
-	if t.version < VersionCurrentState || c == nil || e.Kind != event.KindEdit {
+	if t.version < versionCurrentState || c == nil || e.Kind != event.KindEdit {
 		return false, nil
 	}
 

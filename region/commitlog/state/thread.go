@@ -122,7 +122,7 @@ func (t *txn) indexEarlier() (r Result, err error) {
 		}
 	case tableDirectory:
 		r, err = t.sweepDirectory(from)
-		if t.version >= VersionCurrentState {
+		if t.version >= versionCurrentState {
 			next = []byte{tableExcluded}
 		}
 	case tableExcluded:

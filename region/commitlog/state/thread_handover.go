@@ -34,7 +34,7 @@ func (t *txn) handOver(h handover) error {
 
 // handOverToNewRegions is handOver before versionThreadHandover. It leaves out the regions that the member had before.
 func (t *txn) handOverToNewRegions(c *conversation, old, membership *logpb.Membership) error {
-	if t.version < VersionThreads || t.version >= versionThreadHandover || !needsReplicaIn(old, t.s.region) {
+	if t.version < versionThreads || t.version >= versionThreadHandover || !needsReplicaIn(old, t.s.region) {
 		return nil
 	}
 	return t.sendThreadMarks(c, membership.GetMember().GetUser(), func(region string) bool {

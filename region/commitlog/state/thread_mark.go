@@ -120,7 +120,7 @@ func (t *txn) followThread(c *conversation, e *event.Event, source eventSource) 
 	}
 
 	isEditedReply := mentionsInEditedReply(e)
-	if t.version < VersionThreads || source.isBackfilled || e.Imported || (!isReply(e) && !isEditedReply) {
+	if t.version < versionThreads || source.isBackfilled || e.Imported || (!isReply(e) && !isEditedReply) {
 		return nil
 	}
 
@@ -244,7 +244,7 @@ func (t *txn) threadsBetween(c *conversation, after, upto event.Cursor) (roots [
 			examined++
 			return examined < maxPassed
 		})
-		if err != nil || examined < maxPassed || t.version < VersionCurrentState {
+		if err != nil || examined < maxPassed || t.version < versionCurrentState {
 			break
 		}
 	}
@@ -374,7 +374,7 @@ func (t *txn) isThreadOver(c *conversation, root event.ID) (bool, error) {
 // endThread removes the marks of a thread if the event that was just deleted was its last message. If only replies are
 // left, it resends the marks: a region that lacked those replies has ended the thread.
 func (t *txn) endThread(c *conversation, deleted *event.Event) error {
-	if t.version < VersionThreads || deleted.Kind != event.KindMessage {
+	if t.version < versionThreads || deleted.Kind != event.KindMessage {
 		return nil
 	}
 

@@ -60,14 +60,14 @@ func bookmarksIn(x *logpb.NotificationSettings) *logpb.Bookmarks {
 	return x.GetBookmarks()
 }
 
-// looksErased reports whether settings contain nothing but a stamp, like an erasure before VersionBookmarks.
+// looksErased reports whether settings contain nothing but a stamp, like an erasure before versionBookmarks.
 func looksErased(x *logpb.NotificationSettings) bool {
 	return proto.Equal(x, &logpb.NotificationSettings{User: x.GetUser(), Ts: x.GetTs()})
 }
 
 // mergeBookmarks merges two copies, and reports whether the result differs from the first.
 func (t *txn) mergeBookmarks(own, received *logpb.Bookmarks) (merged *logpb.Bookmarks, hasChanged bool) {
-	if t.version < VersionBookmarks {
+	if t.version < versionBookmarks {
 		return nil, false
 	}
 	s := splitBookmarks(own)
@@ -81,7 +81,7 @@ func (t *txn) changeBookmarks(
 ) (*logpb.Bookmarks, *Refusal) {
 	old := settings.GetBookmarks()
 	switch {
-	case t.version < VersionBookmarks:
+	case t.version < versionBookmarks:
 		return nil, nil
 	case x.GetErase():
 		return &logpb.Bookmarks{Ts: settings.GetTs()}, nil

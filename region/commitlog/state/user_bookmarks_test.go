@@ -94,7 +94,7 @@ func TestErasureInARegionOfVersion4RemovesBookmarks(t *testing.T) {
 
 // Version 3 stamps the whole record, so each of two copies with the same stamp removes the fields of the other.
 func TestSettingsThatEmptyEachOtherRemoveNoBookmark(t *testing.T) {
-	for _, version := range []uint32{Version, VersionBookmarks} {
+	for _, version := range []uint32{Version, versionBookmarks} {
 		withStandby(t, func(t *testing.T, aa, bb *testRegion, replicate func()) {
 			bb.version = version
 			aa.setSaved(1, true)

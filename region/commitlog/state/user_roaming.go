@@ -40,7 +40,7 @@ func roamingKey(user string) []byte { return append([]byte{tableRoaming}, user..
 // addVisits records the visits in a Seen command.
 func (t *txn) addVisits(x *logpb.Seen, isDeactivated map[string]bool) error {
 	length := x.GetDayLength()
-	if t.version < VersionRoaming || length <= 0 {
+	if t.version < versionRoaming || length <= 0 {
 		return nil
 	}
 	known, err := t.roamingOf(x.GetUsers())
@@ -152,7 +152,7 @@ func (t *txn) expireRoaming(x *logpb.ExpireRoaming) (Result, error) {
 
 // eraseRoaming removes a user's roaming state.
 func (t *txn) eraseRoaming(user string) error {
-	if t.version < VersionRoaming {
+	if t.version < versionRoaming {
 		return nil
 	}
 	t.recordDeletion() // earlier Raft entries also contain the visits, even if the roaming state has expired
@@ -162,7 +162,7 @@ func (t *txn) eraseRoaming(user string) error {
 // restartRoaming drops the visits of a user whose home changes from old to u. Their new home records the time, and
 // the trail of an automatic move.
 func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
-	if t.version < VersionRoaming || old.GetHome() == "" || old.GetHome() == u.GetHome() || !t.isShardOf(u.GetUser()) {
+	if t.version < versionRoaming || old.GetHome() == "" || old.GetHome() == u.GetHome() || !t.isShardOf(u.GetUser()) {
 		return nil
 	}
 	if u.GetHome() != t.s.region {
@@ -170,7 +170,7 @@ func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 	}
 
 	r := &logpb.Roaming{Arrived: t.now}
-	if former := u.GetTrail().GetFormerHomes(); len(former) > 0 && t.version >= VersionTrails {
+	if former := u.GetTrail().GetFormerHomes(); len(former) > 0 && t.version >= versionTrails {
 		// The user may have been erased during the move, and nothing would erase the trail again.
 		if isDeactivated, err := t.isDeactivated(u.GetUser()); err != nil || isDeactivated {
 			return err
@@ -186,7 +186,7 @@ func (t *txn) restartRoaming(old, u *logpb.UserHome) error {
 // withoutTrail returns a user's home as all regions store it. The trail is stored only in the user's Roaming state,
 // where an erasure can remove it.
 func (t *txn) withoutTrail(u *logpb.UserHome) *logpb.UserHome {
-	if u.GetTrail() == nil || t.version < VersionTrails {
+	if u.GetTrail() == nil || t.version < versionTrails {
 		return u
 	}
 	stored := proto.CloneOf(u)

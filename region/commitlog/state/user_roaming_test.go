@@ -106,7 +106,7 @@ func TestMoveDropsVisitsAndTheNewHomeRemembersIt(t *testing.T) {
 
 func TestEarlierEntriesRecordNoVisits(t *testing.T) {
 	s := newRoamingRegion(t)
-	s.version = VersionRoaming - 1
+	s.version = versionRoaming - 1
 	s.see(100, "ann", "bb")
 	require.Empty(t, s.visits())
 }
@@ -154,7 +154,7 @@ func TestConnectionStaysDivertedIfItsUserWasElsewhereOnALaterDay(t *testing.T) {
 
 func TestNoVersionRecordsAConnectionThatIsNoVisit(t *testing.T) {
 	s := newRoamingRegion(t)
-	s.version = VersionRoaming
+	s.version = versionRoaming
 	s.see(100, "ann", "bb")
 	s.see(100, "ann", NoVisit)
 	require.Equal(t, map[string]string{"ann": "bb100 "}, s.visits())
@@ -178,7 +178,7 @@ func followToBB(t *testing.T, version uint32, meanwhile ...*logpb.Command) *test
 }
 
 func TestTrailOutlastsTheRestButNotAnErasure(t *testing.T) {
-	bb := followToBB(t, VersionTrails)
+	bb := followToBB(t, versionTrails)
 	bb.clock += 2 * RestDays * testDay
 	bb.do(&logpb.Command{ExpireRoaming: &logpb.ExpireRoaming{Users: []string{"ann"}, DayLength: testDay}})
 	x, err := bb.roamer("ann")
@@ -197,14 +197,14 @@ func TestTrailOutlastsTheRestButNotAnErasure(t *testing.T) {
 }
 
 func TestEarlierEntriesRecordNoTrail(t *testing.T) {
-	x, err := followToBB(t, VersionTrails-1).roamer("ann")
+	x, err := followToBB(t, versionTrails-1).roamer("ann")
 	require.NoError(t, err)
 	require.Positive(t, x.GetRoaming().GetArrived())
 	require.Nil(t, x.GetRoaming().GetTrail())
 }
 
 func TestMoveThatEndsAfterAnErasureLeavesNoTrail(t *testing.T) {
-	bb := followToBB(t, VersionTrails,
+	bb := followToBB(t, versionTrails,
 		&logpb.Command{PutAccount: &logpb.Account{User: "ann", Deactivated: 1}},
 		&logpb.Command{Seen: &logpb.Seen{Users: []string{"ann"}, Forget: true}},
 	)

@@ -132,7 +132,7 @@ func TestTwoCommonWordsFindTheUserWithBoth(t *testing.T) {
 }
 
 func TestDirectoryNamesOwnersWithoutReadingAllMembers(t *testing.T) {
-	for _, version := range []uint32{VersionRooms, Version} {
+	for _, version := range []uint32{versionRooms, Version} {
 		s, users := newCrowd(t, 0)
 		s.version, s.meta.Version = version, version
 		for i := range 4 * maxOwnerKeys {
@@ -146,7 +146,7 @@ func TestDirectoryNamesOwnersWithoutReadingAllMembers(t *testing.T) {
 				require.Equal(t, want, page.GetRooms()[0].GetOwners())
 			})
 		}
-		if keys := check("az"); version >= VersionDecisions { // before, nothing else names the creator
+		if keys := check("az"); version >= versionDecisions { // before, nothing else names the creator
 			s.do(role(conv, "az", event.RoleOwner, "a0001", "a1900", "a1901"))
 			s.do(role(conv, "az", event.RoleMember, "a1901"))
 			require.Less(t, max(keys, check("a0001", "a1900", "az")), 2*maxOwnerKeys)

@@ -4,37 +4,35 @@ package state
 //
 // Voters with different binaries must apply an entry identically. So every effect on the state that is new since a
 // release has a constant below, and applies only to entries from that version on (txn.version). The constants of a
-// released version never change.
-const Version = 10
+// released version never change. A constant is exported only while package feature needs it.
+const Version = 11
+
+// MinVersion is the oldest version that this binary writes, and that of the previous release. The state applies entries
+// of every version, but a leader converts an older log before it answers anything. So only this package knows what
+// earlier versions lack.
+const MinVersion = 10
 
 // Versions 1 to 3 are released.
 const (
 	// versionFirst supports conversations, members, messages, read marks and moves.
 	versionFirst = 1
-	// VersionMeasurements is the first version that carries measurements of delivery times.
-	VersionMeasurements = 2
-	// VersionFirstRelease is the version of the first release, which neither records nor reports it. It is assumed for
-	// a log, node or region that names no version.
-	VersionFirstRelease = 2
+	// versionMeasurements is the first version that carries measurements of delivery times.
+	versionMeasurements = 2
 	// versionBots is the first version that has bots.
 	versionBots = 3
 	// versionCompaction is the first version that removes rows that their readers have passed.
 	versionCompaction = 3
-	// VersionDatabaseBatches is the first version that can hold a batch from the region's own database.
-	VersionDatabaseBatches = 3
 	// versionDMSettings is the first version that lets a user leave or block a direct conversation.
 	versionDMSettings = 3
 	// versionFiles is the first version that has files.
 	versionFiles = 3
-	// VersionFilesAndForwards is the first version that stores both a message's files and its forwarded author.
-	VersionFilesAndForwards = max(versionFiles, versionMessageFields)
 	// versionInvitations is the first version that has invitations.
 	versionInvitations = 3
 	// versionMessageFields is the first version that has an event's mentions, thread and forwarded author, and the
 	// index of threads.
 	versionMessageFields = 3
-	// VersionNotifications is the first version that has notification settings, notices and mail quotas.
-	VersionNotifications = 3
+	// versionNotifications is the first version that has notification settings, notices and mail quotas.
+	versionNotifications = 3
 	// versionProfiles is the first version that has profiles.
 	versionProfiles = 3
 	// versionReadMarks is the first version that sets many read marks at once, and records when each was raised.
@@ -45,8 +43,8 @@ const (
 	versionRepeats = 3
 	// versionReplicas is the first version that tracks which regions need a replica, and relays every leave.
 	versionReplicas = 3
-	// VersionRevocations is the first version that can hold revocations.
-	VersionRevocations = 3
+	// versionRevocations is the first version that can hold revocations.
+	versionRevocations = 3
 	// versionRoomChanges is the first version that changes a room's name, topic, roles and pins, and finds a successor
 	// for its last owner.
 	versionRoomChanges = 3
@@ -63,82 +61,73 @@ const (
 const (
 	// versionAcceptedBy is the first version that uses the node that accepted a command.
 	versionAcceptedBy = 4
-	// VersionAccounts is the first version that can deactivate users.
-	VersionAccounts = 4
+	// versionAccounts is the first version that can deactivate users.
+	versionAccounts = 4
 	// versionActivity is the first version that maintains the activity index.
 	versionActivity = 4
 	// versionAdministration is the first version with the audit log and the times when users were seen.
 	versionAdministration = 4
-	// VersionBindings is the first version that can hold bindings.
-	VersionBindings = 4
-	// VersionCalls is the first version that gives the events of calls a meaning; earlier versions store them as
+	// versionBindings is the first version that can hold bindings.
+	versionBindings = 4
+	// versionCalls is the first version that gives the events of calls a meaning; earlier versions store them as
 	// unknown events.
-	VersionCalls = 4
-	// VersionEncryption is the first version with encryption, at rest and end to end.
-	VersionEncryption = 4
-	// VersionEraseTopics is the first version that can erase topics.
-	VersionEraseTopics = 4
+	versionCalls = 4
+	// versionEncryption is the first version with encryption, at rest and end to end.
+	versionEncryption = 4
+	// versionEraseTopics is the first version that can erase topics.
+	versionEraseTopics = 4
 	// versionFields is the first version that merges records field by field.
 	versionFields = 4
-	// VersionFileHandover is the first version in which regions look for a file beyond the region in its ID.
-	VersionFileHandover = 4
 	// versionFormerReplicas is the first version that sends leaves to former replicas.
 	versionFormerReplicas = 4
 	// versionGrants is the first version that ends grants with the member who made them: see decision_grants.go.
 	versionGrants = 4
-	// VersionHeartbeats is the first version that can hold a heartbeat.
-	VersionHeartbeats = 4
+	// versionHeartbeats is the first version that can hold a heartbeat.
+	versionHeartbeats = 4
 	// versionJoins is the first version that lets several users join in one event.
 	versionJoins = 4
-	// VersionLogins is the first version that can hold logins and reservations.
-	VersionLogins = 4
+	// versionLogins is the first version that can hold logins and reservations.
+	versionLogins = 4
 	// versionMentionCase is the first version whose mentions match members regardless of case.
 	versionMentionCase = 4
 	// versionModeration is the first version with bans and reports.
 	versionModeration = 4
 	// versionMovedEdits is the first version that indexes the edit of a duplicate under its original too.
 	versionMovedEdits = 4
-	// VersionPlacement is the first version that can hold a placement table.
-	VersionPlacement = 4
+	// versionPlacement is the first version that can hold a placement table.
+	versionPlacement = 4
 	// versionPurge is the first version that records deletions, and writes rows without content.
 	versionPurge = 4
-	// VersionDatabaseCopies is the first version with database copies. A binary that would leave the copies of erased
-	// data in the database can't lead such a log.
-	VersionDatabaseCopies = 4
-	// VersionRemoval is the first version in which invitations move, a lost region can be removed, and a region
+	// versionRemoval is the first version in which invitations move, a lost region can be removed, and a region
 	// reconciles while its link keeps reading.
-	VersionRemoval = 4
+	versionRemoval = 4
 	// versionRemovedFiles is the first version that removes a deleted message's reported texts, and its list of
 	// removed files.
 	versionRemovedFiles = 4
-	// VersionRetention is the first version that has retention policies.
-	VersionRetention = 4
-	// VersionRooms is the first version with room settings, the directory and the deletion of rooms.
-	VersionRooms = 4
-	// VersionThreads is the first version with thread marks, and with replies that stay in their thread.
-	VersionThreads = 4
-	// VersionUnsubscribe is the first version that stores the key of a digest's unsubscribe link.
-	VersionUnsubscribe = 4
-	// VersionZones is the first version with pinned rooms.
-	VersionZones = 4
+	// versionRetention is the first version that has retention policies.
+	versionRetention = 4
+	// versionRooms is the first version with room settings, the directory and the deletion of rooms.
+	versionRooms = 4
+	// versionThreads is the first version with thread marks, and with replies that stay in their thread.
+	versionThreads = 4
+	// versionZones is the first version with pinned rooms.
+	versionZones = 4
 )
 
 // Version 5 is released.
 const (
-	// VersionBookmarks is the first version with bookmarks.
-	VersionBookmarks = 5
-	// VersionCallAnswers is the first version whose binaries accept the report that a call was answered.
-	VersionCallAnswers = 5
-	// VersionDecisions is the first version in which restrictions win.
-	VersionDecisions = 5
-	// VersionGenerations is the first version in which the end of a generation affects more than just devices.
-	VersionGenerations = 5
+	// versionBookmarks is the first version with bookmarks.
+	versionBookmarks = 5
+	// versionDecisions is the first version in which restrictions win.
+	versionDecisions = 5
+	// versionGenerations is the first version in which the end of a generation affects more than just devices.
+	versionGenerations = 5
 	// versionThreadHandover is the first version that hands thread marks over after announcing the user's new regions.
 	versionThreadHandover = 5
 	// versionHiddenRooms is the first version in which a deletion hides its room.
 	versionHiddenRooms = 5
-	// VersionImport is the first version with imported events.
-	VersionImport = 5
+	// versionImport is the first version with imported events.
+	versionImport = 5
 	// versionInvitedJoins is the first version whose joins say that they rest on an invitation.
 	versionInvitedJoins = 5
 	// versionKeptSignedRecords is the first version that can limit which signed records survive an erasure.
@@ -148,32 +137,28 @@ const (
 	// versionKeptTexts is the first version in which a reported text outlasts the deletion of its message. Earlier
 	// versions store texts only for encrypted messages.
 	versionKeptTexts = 5
-	// VersionLastRowFor is the first version whose binaries have commitlog.LeaderView.LastRowFor.
-	VersionLastRowFor = 5
 	// versionMailRefunds is the first version that can refund an email that was counted against a quota.
 	versionMailRefunds = 5
 	// versionMembersPin is the first version in which ordinary members of a room can pin messages too.
 	versionMembersPin = 5
 	// versionReserve is the first version in which a full signed set has a reserve, and is never replaced.
 	versionReserve = 5
-	// VersionRestore is the first version that knows the steps of a restore.
-	VersionRestore = 5
+	// versionRestore is the first version that knows the steps of a restore.
+	versionRestore = 5
 	// versionSignOuts is the first version that lets a sign-out win over concurrent sign-ins: see account_sign_outs.go.
 	versionSignOuts = 5
-	// VersionSignUp is the first version that can hold a sign-up rule.
-	VersionSignUp = 5
+	// versionSignUp is the first version that can hold a sign-up rule.
+	versionSignUp = 5
 )
 
 // Version 6 is released.
 const (
-	// VersionTenures is the first version that notices when its disks were rolled back: see replica_rollback.go.
-	VersionTenures = 6
-	// VersionSides is the first version whose binaries keep two logs of one region apart: see cluster/side.go.
-	VersionSides = 6
-	// VersionGroups is the first version that has groups: see conv_groups.go.
-	VersionGroups = 6
-	// VersionRoaming is the first version that records where users connect, and who is exempt from moving there.
-	VersionRoaming = 6
+	// versionTenures is the first version that notices when its disks were rolled back: see replica_rollback.go.
+	versionTenures = 6
+	// versionGroups is the first version that has groups: see conv_groups.go.
+	versionGroups = 6
+	// versionRoaming is the first version that records where users connect, and who is exempt from moving there.
+	versionRoaming = 6
 	// versionAllDecisions is the first version whose snapshots contain all decisions of a room, and in which a region
 	// that may lack some keeps the restrictions that the missing decisions could explain: see decision_horizon.go.
 	versionAllDecisions = 6
@@ -214,24 +199,22 @@ const (
 	// versionSecondCopies is the first version that distinguishes a second copy of its disks from a rollback: see
 	// replica_rollback.go.
 	versionSecondCopies = 7
-	// VersionTrails is the first version in which a home knows where automatic moves have taken a user from.
-	VersionTrails = 7
+	// versionTrails is the first version in which a home knows where automatic moves have taken a user from.
+	versionTrails = 7
 	// versionResumedVisits is the first version in which a connection counts as a visit again after an outage.
 	versionResumedVisits = 7
-	// VersionSpareGrants is the first version in which repeating a grant can't make its holder's decisions void.
-	VersionSpareGrants = 7
+	// versionSpareGrants is the first version in which repeating a grant can't make its holder's decisions void.
+	versionSpareGrants = 7
 	// versionStrayDeletions is the first version in which a former replica can give a lost deletion back.
 	versionStrayDeletions = 7
 	// versionSnapshotBackfill is the first version in which a member who arrives in a snapshot causes the same backfill
 	// as one who arrives by a join.
 	versionSnapshotBackfill = 7
-	// VersionParticipants is the first version in which an event's sender can act as an ordinary member despite being
+	// versionParticipants is the first version in which an event's sender can act as an ordinary member despite being
 	// an owner.
-	VersionParticipants = 7
+	versionParticipants = 7
 	// versionLastMessage is the first version that doesn't trim a conversation's last message after a later event.
 	versionLastMessage = 7
-	// VersionRoomSigners is the first version whose binaries keep the keys that rooms need when they erase a user.
-	VersionRoomSigners = 7
 	// versionDroppedRows is the first version in which the rows of a dropped replica don't trim its returned events.
 	versionDroppedRows = 7
 	// versionSharedDups is the first version that tells other replicas when an event becomes a dup: see event_dups.go.
@@ -253,9 +236,9 @@ const (
 	// versionRelayedEvents is the first version in which replicas pass on the events of a former replica: see
 	// replica_former.go.
 	versionRelayedEvents = 8
-	// VersionReadAhead is the first version in which a link can write items beyond its position: see
+	// versionReadAhead is the first version in which a link can write items beyond its position: see
 	// replica_read_ahead.go.
-	VersionReadAhead = 8
+	versionReadAhead = 8
 	// versionDuplicateRecords is the first version that replicates which events are copies of each other: see
 	// event_dup_records.go.
 	versionDuplicateRecords = 8
@@ -267,18 +250,16 @@ const (
 	versionAnnouncedReplies = 8
 	// versionUnreadThreads is the first version that lists each user's unread threads: see thread_unread.go.
 	versionUnreadThreads = 8
-	// VersionDatabaseBackfill is the first version in which a region with a database backfills all its replicas.
-	VersionDatabaseBackfill = 8
 	// versionBackfillAfterDrop is the first version that refuses a backfill from before the replica was dropped.
 	versionBackfillAfterDrop = 8
 	// versionTrimByReceipt is the first version that counts the age of content from when the database received it.
 	versionTrimByReceipt = 8
 	// versionKeptSettings is the first version that doesn't trim changes of settings, bans, roles and pins.
 	versionKeptSettings = 8
-	// VersionMissingContent is the first version in which a replica accepts a trimmed event whose content is missing.
-	VersionMissingContent = 8
-	// VersionCurrentState is the first version that indexes which events still matter: see read_current_index.go.
-	VersionCurrentState = 8
+	// versionMissingContent is the first version in which a replica accepts a trimmed event whose content is missing.
+	versionMissingContent = 8
+	// versionCurrentState is the first version that indexes which events still matter: see read_current_index.go.
+	versionCurrentState = 8
 	// versionReadOnlySenders is the first version that limits the deletions and reactions of all members who can't
 	// post: see event_read_only.go.
 	versionReadOnlySenders = 8
@@ -286,26 +267,24 @@ const (
 
 // Version 9 is released.
 const (
-	// VersionRoster is the first version that records which regions exist, and which were removed: see admin_roster.go.
-	VersionRoster = 9
+	// versionRoster is the first version that records which regions exist, and which were removed: see admin_roster.go.
+	versionRoster = 9
 	// versionRestoredExpiries is the first version in which a restore deletes the trimmed events that have expired in
 	// the database.
 	versionRestoredExpiries = 9
-	// VersionBackfillEverywhere is the first version in which a region without a database backfills all its replicas.
-	VersionBackfillEverywhere = 9
-	// VersionCorrections is the first version whose notices record what devices show: see notify_shown.go.
-	VersionCorrections = 9
+	// versionCorrections is the first version whose notices record what devices show: see notify_shown.go.
+	versionCorrections = 9
 	// versionErasedReporters is the first version that erases the texts that a reporter has decrypted in a room that
 	// was deleted since.
 	versionErasedReporters = 9
-	// VersionRestoredLeaves is the first version in which a restore applies a room's leaves before its events.
-	VersionRestoredLeaves = 9
+	// versionRestoredLeaves is the first version in which a restore applies a room's leaves before its events.
+	versionRestoredLeaves = 9
 )
 
 // Version 10 is released.
 const (
-	// VersionPeople is the first version that records which names with a colon belong to people: see account_people.go.
-	VersionPeople = 10
+	// versionPeople is the first version that records which names with a colon belong to people: see account_people.go.
+	versionPeople = 10
 	// versionNamedReplicas is the first version whose snapshots name the former replicas: see replica_former.go.
 	versionNamedReplicas = 10
 	// versionRestoredKeepers is the first version in which a keeper that has restored its room gets the other copies'
@@ -314,12 +293,12 @@ const (
 	// versionDeletedAfterExpiry is the first version in which an administrator's deletion of a message that has expired
 	// here reaches the other regions.
 	versionDeletedAfterExpiry = 10
-	// VersionPartition is the first version that records its partition of the database: see
+	// versionPartition is the first version that records its partition of the database: see
 	// storage_database_partition.go.
-	VersionPartition = 10
-	// VersionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after
+	versionPartition = 10
+	// versionGrace is the first version in which a replica that nothing needs stops its backfill, and is dropped after
 	// a grace period: see replica_grace.go.
-	VersionGrace = 10
+	versionGrace = 10
 	// versionAwaitedAuthors is the first version that asks a user to retry a change of a message that is still being
 	// backfilled, and may be theirs.
 	versionAwaitedAuthors = 10
@@ -330,15 +309,15 @@ const (
 	versionEarlyReactions = 10
 	// versionExpiredPins is the first version in which a message that has expired before it arrives has no pin.
 	versionExpiredPins = 10
-	// VersionDrains is the first version in which a region can be drained: see admin_drain.go.
-	VersionDrains = 10
-	// VersionLostLogs is the first version in which a log stops when it learns that it was removed as lost: see
+	// versionDrains is the first version in which a region can be drained: see admin_drain.go.
+	versionDrains = 10
+	// versionLostLogs is the first version in which a log stops when it learns that it was removed as lost: see
 	// admin_roster.go.
-	VersionLostLogs = 10
-	// VersionUnusedRegions is the first version that records whether a region that only reads this log has users.
-	VersionUnusedRegions = 10
-	// VersionNodeLists is the first version that lists the nodes of each region: see admin_nodes.go.
-	VersionNodeLists = 10
+	versionLostLogs = 10
+	// versionUnusedRegions is the first version that records whether a region that only reads this log has users.
+	versionUnusedRegions = 10
+	// versionNodeLists is the first version that lists the nodes of each region: see admin_nodes.go.
+	versionNodeLists = 10
 	// versionTopicAuthors is the first version that records who has set a topic, and can erase one whose event is lost.
 	versionTopicAuthors = 10
 )

@@ -3,12 +3,10 @@ package invitations
 import (
 	"context"
 	"errors"
-	"sync"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -32,15 +30,9 @@ func (in *Invitations) withdrawPast(
 ) (rest []*logpb.Invitation, _ error) {
 	sh := in.shards.Of(conv)
 	generations := make(map[string]*logpb.Generation)
-	hasGenerations := sync.OnceValues(func() (bool, error) { return in.peers.Has(ctx, sh, feature.Generations) })
 	hasEnded := func(x *logpb.Invitation) (_ bool, err error) {
 		if !isOpen(x) || x.GetMovedTo() != "" {
 			return false, nil
-		}
-		if x.GetWarrant() == nil { // the invitation may be newer than the last sign-out
-			if canEnd, err := hasGenerations(); err != nil || !canEnd {
-				return false, err
-			}
 		}
 
 		if generations[x.GetBy()] == nil {

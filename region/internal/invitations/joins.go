@@ -152,15 +152,15 @@ func writeJoins(ctx context.Context, sh shard.Shard, id invitationID, batch []*p
 
 	result, err := sh.Execute(ctx, &logpb.Command{Joins: joins})
 	var refusal *state.Refusal
-	if !errors.As(err, &refusal) || (len(batch) == 1 && refusal.Code != state.Unsupported) {
+	if !errors.As(err, &refusal) || len(batch) == 1 {
 		for _, j := range batch {
 			j.result <- err
 		}
 		return int(result.Progress)
 	}
 
-	// The invitation was used up within the batch, one user may not join, or the region's upgrade is not finalized. A
-	// separate command for each user returns that user's own result, and changes nothing for those who have joined.
+	// The invitation was used up within the batch, or one user may not join. A separate command for each user returns
+	// that user's own result, and changes nothing for those who have joined.
 	var singly errgroup.Group
 	singly.SetLimit(maxSingleJoins)
 	for _, j := range batch {

@@ -1,7 +1,6 @@
 package invitations
 
 import (
-	"context"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -13,22 +12,11 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
-
-// withoutJoins is a shard whose upgrade is not finalized.
-type withoutJoins struct{ shard.Shard }
-
-func (s withoutJoins) AppendSync(ctx context.Context, cmd *logpb.Command) (state.Result, error) {
-	if cmd.GetJoins() != nil {
-		return state.Result{Refusal: &state.Refusal{Code: state.Unsupported}}, nil
-	}
-	return s.Shard.AppendSync(ctx, cmd)
-}
 
 // Users who join at the same time share few events. The uses of the invitation are still counted exactly, and each user
 // gets their own answer.
@@ -36,19 +24,14 @@ func TestJoinsShareEvents(t *testing.T) {
 	for name, test := range map[string]struct {
 		users, uses, maxEvents int
 		interval               time.Duration
-		isFinalized            bool
 	}{
-		"all at once":        {users: 600, uses: 600, maxEvents: 5, isFinalized: true},
-		"one after another":  {users: 300, uses: 300, maxEvents: 40, interval: time.Millisecond, isFinalized: true},
-		"more than may join": {users: 40, uses: 25, maxEvents: 5, isFinalized: true},
-		"before the upgrade": {users: 20, uses: 15, maxEvents: 15},
+		"all at once":        {users: 600, uses: 600, maxEvents: 5},
+		"one after another":  {users: 300, uses: 300, maxEvents: 40, interval: time.Millisecond},
+		"more than may join": {users: 40, uses: 25, maxEvents: 5},
 	} {
 		t.Run(name, func(t *testing.T) {
 			clocktest.Bubble(t, func(t *testing.T) {
 				sh, room := regiontest.Open(t, 1, nil)[0], event.NewRoom()
-				if !test.isFinalized {
-					sh = shard.Shard{Client: withoutJoins{sh}}
-				}
 				shards := shard.Set{sh}
 				none := peers.New("aa", shards, nil)
 				r := New("aa", shards, none, zones.New("aa", shards, none), nil)

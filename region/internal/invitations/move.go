@@ -2,14 +2,11 @@ package invitations
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -42,8 +39,8 @@ func (in *Invitations) MoveAllOf(ctx context.Context, user string) error {
 }
 
 // Move moves an invitation to the home of its creator, and returns the region to which it has moved, now or
-// earlier. It returns "" if the invitation stays: it has ended, that home is this region, removed or outside the room's
-// zone, or the upgrade of one of the two regions is not finalized.
+// earlier. It returns "" if the invitation stays: it has ended, or that home is this region, removed or outside the
+// room's zone.
 func (in *Invitations) Move(ctx context.Context, x *logpb.Invitation) (to string, err error) {
 	id := invitationID{shard.ToConv(x.GetConv()), x.GetSecret()}
 	sh := in.shards.Of(id.conv)
@@ -60,9 +57,6 @@ func (in *Invitations) Move(ctx context.Context, x *logpb.Invitation) (to string
 		}
 
 		_, err = sh.Execute(ctx, &logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: x, To: to}})
-		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Unsupported {
-			return "", nil
-		}
 		if err == nil {
 			x, err = in.ownInvitation(ctx, id) // with the final number of uses
 		}
@@ -87,16 +81,6 @@ func (in *Invitations) invitationTarget(ctx context.Context, user string) (strin
 	home := u.GetHome()
 	if err != nil || !slices.Contains(in.peers.Names(), home) {
 		return "", err
-	}
-
-	if !feature.InvitationMoves.IsIn(in.peers.Info(home).Version) {
-		err := in.peers.FeatureErrors(ctx, feature.InvitationMoves)[home]
-		if errors.Is(err, feature.ErrNotFinalized) {
-			return "", nil
-		}
-		if err != nil {
-			return "", fmt.Errorf("%w: region %s: %w", shard.ErrUnavailable, home, err)
-		}
 	}
 
 	// Once it has applied the user's move, that region also has their memberships, without which it would drop the

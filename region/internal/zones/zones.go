@@ -11,7 +11,6 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -149,7 +148,7 @@ func (z *Zones) MayHold(region string, zone *logpb.Zone) bool {
 	}
 
 	info := z.peers.Info(region)
-	return !info.Lacks(feature.PinnedRooms) && (!info.IsKnown || MayStore(region, info.Zones, zone))
+	return !info.IsKnown || MayStore(region, info.Zones, zone)
 }
 
 // MayHoldRoom is MayHold for a conversation of this region.

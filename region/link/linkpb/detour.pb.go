@@ -78,7 +78,7 @@ func (x *ProbeRequest) GetPadding() []byte {
 type ProbeReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Offers        []*TunnelOffer         `protobuf:"bytes,1,rep,name=offers,proto3" json:"offers,omitempty"`
-	Padding       []byte                 `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"` // as in the request; earlier versions send none
+	Padding       []byte                 `protobuf:"bytes,2,opt,name=padding,proto3" json:"padding,omitempty"` // as in the request
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

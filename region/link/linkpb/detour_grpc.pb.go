@@ -29,8 +29,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type DetourClient interface {
-	// Probe measures a path, and returns the regions to which the node offers tunnels. Earlier versions answer
-	// UNIMPLEMENTED, which measures the path too.
+	// Probe measures a path, and returns the regions to which the node offers tunnels.
 	Probe(ctx context.Context, in *ProbeRequest, opts ...grpc.CallOption) (*ProbeReply, error)
 	// Tunnel connects the caller to the peer port of another region, and copies bytes in both directions. The first
 	// answer is empty, and confirms the connection.
@@ -72,8 +71,7 @@ type Detour_TunnelClient = grpc.BidiStreamingClient[TunnelRequest, TunnelReply]
 // All implementations must embed UnimplementedDetourServer
 // for forward compatibility.
 type DetourServer interface {
-	// Probe measures a path, and returns the regions to which the node offers tunnels. Earlier versions answer
-	// UNIMPLEMENTED, which measures the path too.
+	// Probe measures a path, and returns the regions to which the node offers tunnels.
 	Probe(context.Context, *ProbeRequest) (*ProbeReply, error)
 	// Tunnel connects the caller to the peer port of another region, and copies bytes in both directions. The first
 	// answer is empty, and confirms the connection.

@@ -720,7 +720,7 @@ type CompareRequest struct {
 	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
 	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
 	Lost          string                 `protobuf:"bytes,950,opt,name=lost,proto3" json:"lost,omitempty"`          // the reader keeps its position, and needs only what this lost region may have written
-	Origin        *string                `protobuf:"bytes,50,opt,name=origin,proto3,oneof" json:"origin,omitempty"` // of the reader's position, or empty; unset in earlier versions
+	Origin        *string                `protobuf:"bytes,50,opt,name=origin,proto3,oneof" json:"origin,omitempty"` // of the reader's position, or empty
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`       // as in ReadRequest
 	Ahead         bool                   `protobuf:"varint,3900,opt,name=ahead,proto3" json:"ahead,omitempty"`      // the region reads ahead, and still needs the earlier rows: see read_ahead.go
 	unknownFields protoimpl.UnknownFields
@@ -974,9 +974,8 @@ type GreetReply struct {
 	Unreachable   []string               `protobuf:"bytes,4300,rep,name=unreachable,proto3" json:"unreachable,omitempty"`                             // the rest of the regions that this node links
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                         // those whose rooms its configuration lets it hold
 	CutOff        bool                   `protobuf:"varint,1040,opt,name=cut_off,json=cutOff,proto3" json:"cut_off,omitempty"`                        // this node cannot reach the leaders of its region, and another node may
-	Rollback      *logpb.Rollback        `protobuf:"bytes,3300,opt,name=rollback,proto3" json:"rollback,omitempty"`                                   // of any shard; with version
 	Loss          *PacketLoss            `protobuf:"bytes,4000,opt,name=loss,proto3" json:"loss,omitempty"`                                           // from this node to the region that asks; with last_rows
-	HasSendHook   *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"` // of this node; with last_rows; absent from earlier versions
+	HasSendHook   *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"` // of this node; with last_rows
 	IsImpaired    bool                   `protobuf:"varint,4700,opt,name=is_impaired,json=isImpaired,proto3" json:"is_impaired,omitempty"`            // this node can't serve all of its users: it is cut off, or a shard is lost
 	LostLogs      []string               `protobuf:"bytes,4701,rep,name=lost_logs,json=lostLogs,proto3" json:"lost_logs,omitempty"`                   // as in the RegionRecord of the region that asks
 	unknownFields protoimpl.UnknownFields
@@ -1102,13 +1101,6 @@ func (x *GreetReply) GetCutOff() bool {
 		return x.CutOff
 	}
 	return false
-}
-
-func (x *GreetReply) GetRollback() *logpb.Rollback {
-	if x != nil {
-		return x.Rollback
-	}
-	return nil
 }
 
 func (x *GreetReply) GetLoss() *PacketLoss {
@@ -1359,15 +1351,15 @@ type PageRequest struct {
 	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // only the thread to which this event belongs
 	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
-	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"`                                  // only these, with their latest text; earlier versions ignore it
+	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"`                                  // only these, with their latest text
 	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                       // as in ReadRequest
 	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
-	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // content that is missing from the database is no error; earlier versions ignore it
-	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Request; earlier versions ignore it
+	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // always set; 1.3.0 needs it
+	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Request
 	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                                    // a state.Selection
 	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
-	Purpose       *uint32                `protobuf:"varint,4000,opt,name=purpose,proto3,oneof" json:"purpose,omitempty"` // a history.Purpose; earlier versions neither set nor read it
-	Reader        string                 `protobuf:"bytes,4400,opt,name=reader,proto3" json:"reader,omitempty"`          // the user in whose turn a person's page is read; releases up to 1.2.0 neither set nor read it
+	Purpose       *uint32                `protobuf:"varint,4000,opt,name=purpose,proto3,oneof" json:"purpose,omitempty"` // a history.Purpose
+	Reader        string                 `protobuf:"bytes,4400,opt,name=reader,proto3" json:"reader,omitempty"`          // the user in whose turn a person's page is read
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1584,15 +1576,15 @@ type PageReply struct {
 	BeforeTs        int64                  `protobuf:"varint,3,opt,name=before_ts,json=beforeTs,proto3" json:"before_ts,omitempty"`
 	BeforeN         uint32                 `protobuf:"varint,4,opt,name=before_n,json=beforeN,proto3" json:"before_n,omitempty"`
 	BeforeOrigin    string                 `protobuf:"bytes,5,opt,name=before_origin,json=beforeOrigin,proto3" json:"before_origin,omitempty"`
-	ThreadOrigin    string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread; earlier versions know no threads
+	ThreadOrigin    string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread
 	ThreadSeq       uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
 	Replies         []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
 	Threads         []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
-	Select          uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested, unless an earlier version has ignored it
+	Select          uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested; 1.3.0 needs it
 	Changes         []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
 	IsCut           bool                   `protobuf:"varint,4000,opt,name=is_cut,json=isCut,proto3" json:"is_cut,omitempty"`                                 // as in history.Page
 	IsFromReplica   bool                   `protobuf:"varint,4001,opt,name=is_from_replica,json=isFromReplica,proto3" json:"is_from_replica,omitempty"`       // as in history.Page
-	AwaitsDump      *bool                  `protobuf:"varint,4002,opt,name=awaits_dump,json=awaitsDump,proto3,oneof" json:"awaits_dump,omitempty"`            // as in history.Page; releases up to 1.1.0 don't say
+	AwaitsDump      *bool                  `protobuf:"varint,4002,opt,name=awaits_dump,json=awaitsDump,proto3,oneof" json:"awaits_dump,omitempty"`            // as in history.Page
 	HasWholeHistory bool                   `protobuf:"varint,4600,opt,name=has_whole_history,json=hasWholeHistory,proto3" json:"has_whole_history,omitempty"` // as in history.Page
 	WorkMicros      int64                  `protobuf:"varint,4003,opt,name=work_micros,json=workMicros,proto3" json:"work_micros,omitempty"`                  // how long the region took to prepare the page
 	unknownFields   protoimpl.UnknownFields
@@ -1997,7 +1989,7 @@ type ArrivedRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	UserHome      *logpb.UserHome        `protobuf:"bytes,1,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`
 	Convs         [][]byte               `protobuf:"bytes,2,rep,name=convs,proto3" json:"convs,omitempty"`
-	Region        string                 `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"` // that asks; absent from earlier versions
+	Region        string                 `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"` // that asks
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2058,7 +2050,7 @@ type ArrivedReply struct {
 	HomeApplied   bool                    `protobuf:"varint,1,opt,name=home_applied,json=homeApplied,proto3" json:"home_applied,omitempty"` // all shards have the user's home from this move or a later one
 	Backfilling   uint32                  `protobuf:"varint,2,opt,name=backfilling,proto3" json:"backfilling,omitempty"`                    // number of their conversations whose earlier events are not complete
 	Complete      []*CompleteConversation `protobuf:"bytes,3,rep,name=complete,proto3" json:"complete,omitempty"`
-	FillsGaps     bool                    `protobuf:"varint,4300,opt,name=fills_gaps,json=fillsGaps,proto3" json:"fills_gaps,omitempty"` // the region that asks has none of the events that complete counts as lost
+	FillsGaps     bool                    `protobuf:"varint,4300,opt,name=fills_gaps,json=fillsGaps,proto3" json:"fills_gaps,omitempty"` // the region that asks has none of the events that complete counts as lost; 1.3.0 needs it
 	Obstacle      string                  `protobuf:"bytes,4301,opt,name=obstacle,proto3" json:"obstacle,omitempty"`                     // what an operator must change before the backfills can finish
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2425,7 +2417,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
 	"is_removed\x18\xdd$ \x01(\bR\tisRemovedB\f\n" +
 	"\n" +
-	"_has_users\"\x9c\x05\n" +
+	"_has_users\"\xee\x04\n" +
 	"\n" +
 	"GreetReply\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
@@ -2440,14 +2432,13 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\treachable\x18\xf8\x05 \x03(\v2\x1f.parley.link.v1.ReachableRegionR\treachable\x12!\n" +
 	"\vunreachable\x18\xcc! \x03(\tR\vunreachable\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x18\n" +
-	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x124\n" +
-	"\brollback\x18\xe4\x19 \x01(\v2\x17.parley.log.v1.RollbackR\brollback\x12/\n" +
+	"\acut_off\x18\x90\b \x01(\bR\x06cutOff\x12/\n" +
 	"\x04loss\x18\xa0\x1f \x01(\v2\x1a.parley.link.v1.PacketLossR\x04loss\x12(\n" +
 	"\rhas_send_hook\x18\x84  \x01(\bH\x00R\vhasSendHook\x88\x01\x01\x12 \n" +
 	"\vis_impaired\x18\xdc$ \x01(\bR\n" +
 	"isImpaired\x12\x1c\n" +
 	"\tlost_logs\x18\xdd$ \x03(\tR\blostLogsB\x10\n" +
-	"\x0e_has_send_hook\"C\n" +
+	"\x0e_has_send_hookJ\x06\b\xe4\x19\x10\xe5\x19\"C\n" +
 	"\n" +
 	"PacketLoss\x12\x18\n" +
 	"\apercent\x18\x01 \x01(\x01R\apercent\x12\x1b\n" +
@@ -2638,29 +2629,28 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
 	(*logpb.Pos)(nil),                  // 35: parley.log.v1.Pos
 	(*logpb.Failover)(nil),             // 36: parley.log.v1.Failover
-	(*logpb.Rollback)(nil),             // 37: parley.log.v1.Rollback
-	(*logpb.Event)(nil),                // 38: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 39: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 40: parley.log.v1.Changes
-	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 42: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 43: parley.log.v1.SignUpRequest
-	(*querypb.ReplicasRequest)(nil),    // 44: parley.query.v1.ReplicasRequest
-	(*logpb.RoomsQuery)(nil),           // 45: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 46: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 47: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 48: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 49: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 50: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 51: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 52: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 53: parley.log.v1.ConversationSnapshot
-	(*querypb.ReplicasReply)(nil),      // 54: parley.query.v1.ReplicasReply
-	(*logpb.ListedRooms)(nil),          // 55: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 57: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 58: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 59: parley.query.v1.RecipientReply
+	(*logpb.Event)(nil),                // 37: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 38: parley.log.v1.ThreadView
+	(*logpb.Changes)(nil),              // 39: parley.log.v1.Changes
+	(*logpb.BindingsQuery)(nil),        // 40: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 41: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 42: parley.log.v1.SignUpRequest
+	(*querypb.ReplicasRequest)(nil),    // 43: parley.query.v1.ReplicasRequest
+	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 45: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 46: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 47: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 48: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 49: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 50: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 51: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 52: parley.log.v1.ConversationSnapshot
+	(*querypb.ReplicasReply)(nil),      // 53: parley.query.v1.ReplicasReply
+	(*logpb.ListedRooms)(nil),          // 54: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 55: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 56: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 57: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 58: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	30, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
@@ -2674,74 +2664,73 @@ var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	7,  // 8: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
 	36, // 9: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
 	15, // 10: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	37, // 11: parley.link.v1.GreetReply.rollback:type_name -> parley.log.v1.Rollback
-	14, // 12: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
-	35, // 13: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	35, // 14: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	35, // 15: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	35, // 16: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	35, // 17: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	35, // 18: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	38, // 19: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	39, // 20: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	40, // 21: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	34, // 22: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	27, // 23: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	35, // 24: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	29, // 25: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 26: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 27: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 28: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 29: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	16, // 30: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	41, // 31: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	42, // 32: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	43, // 33: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	18, // 34: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	20, // 35: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	25, // 36: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	44, // 37: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
-	21, // 38: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	23, // 39: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 40: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	45, // 41: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	46, // 42: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 43: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 44: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	47, // 45: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	31, // 46: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	48, // 47: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	49, // 48: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	28, // 49: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 50: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 51: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 52: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 53: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	17, // 54: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	50, // 55: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	51, // 56: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	52, // 57: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	19, // 58: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	53, // 59: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	26, // 60: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	54, // 61: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
-	22, // 62: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	24, // 63: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 64: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	55, // 65: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 66: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	56, // 67: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	56, // 68: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	57, // 69: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 70: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	58, // 71: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	59, // 72: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	28, // 73: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	50, // [50:74] is the sub-list for method output_type
-	26, // [26:50] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	14, // 11: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
+	35, // 12: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	35, // 13: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	35, // 14: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	35, // 15: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	35, // 16: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	35, // 17: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	37, // 18: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	38, // 19: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	39, // 20: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	34, // 21: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	27, // 22: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	35, // 23: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	29, // 24: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 25: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 26: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 27: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 28: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	16, // 29: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	40, // 30: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	41, // 31: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	42, // 32: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	18, // 33: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	20, // 34: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	25, // 35: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	43, // 36: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
+	21, // 37: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	23, // 38: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 39: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	44, // 40: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	45, // 41: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 42: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 43: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	46, // 44: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	31, // 45: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	47, // 46: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	48, // 47: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	28, // 48: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 49: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 50: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 51: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 52: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	17, // 53: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	49, // 54: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	50, // 55: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	51, // 56: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	19, // 57: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	52, // 58: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	26, // 59: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	53, // 60: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
+	22, // 61: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	24, // 62: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 63: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	54, // 64: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 65: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	55, // 66: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	55, // 67: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	56, // 68: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 69: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	57, // 70: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	58, // 71: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	28, // 72: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	49, // [49:73] is the sub-list for method output_type
+	25, // [25:49] is the sub-list for method input_type
+	25, // [25:25] is the sub-list for extension type_name
+	25, // [25:25] is the sub-list for extension extendee
+	0,  // [0:25] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }

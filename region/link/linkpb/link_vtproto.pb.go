@@ -1026,20 +1026,6 @@ func (m *GreetReply) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i--
 		dAtA[i] = 0x82
 	}
-	if m.Rollback != nil {
-		size, err := m.Rollback.MarshalToSizedBufferVT(dAtA[:i])
-		if err != nil {
-			return 0, err
-		}
-		i -= size
-		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
-		i--
-		dAtA[i] = 0x1
-		i--
-		dAtA[i] = 0xce
-		i--
-		dAtA[i] = 0xa2
-	}
 	if m.CutOff {
 		i--
 		if m.CutOff {
@@ -2874,10 +2860,6 @@ func (m *GreetReply) SizeVT() (n int) {
 	}
 	if m.CutOff {
 		n += 3
-	}
-	if m.Rollback != nil {
-		l = m.Rollback.SizeVT()
-		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	if m.Loss != nil {
 		l = m.Loss.SizeVT()
@@ -6045,42 +6027,6 @@ func (m *GreetReply) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.CutOff = bool(v != 0)
-		case 3300:
-			if wireType != 2 {
-				return fmt.Errorf("proto: wrong wireType = %d for field Rollback", wireType)
-			}
-			var msglen int
-			for shift := uint(0); ; shift += 7 {
-				if shift >= 64 {
-					return protohelpers.ErrIntOverflow
-				}
-				if iNdEx >= l {
-					return io.ErrUnexpectedEOF
-				}
-				b := dAtA[iNdEx]
-				iNdEx++
-				msglen |= int(b&0x7F) << shift
-				if b < 0x80 {
-					break
-				}
-			}
-			if msglen < 0 {
-				return protohelpers.ErrInvalidLength
-			}
-			postIndex := iNdEx + msglen
-			if postIndex < 0 {
-				return protohelpers.ErrInvalidLength
-			}
-			if postIndex > l {
-				return io.ErrUnexpectedEOF
-			}
-			if m.Rollback == nil {
-				m.Rollback = &logpb.Rollback{}
-			}
-			if err := m.Rollback.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
-				return err
-			}
-			iNdEx = postIndex
 		case 4000:
 			if wireType != 2 {
 				return fmt.Errorf("proto: wrong wireType = %d for field Loss", wireType)

@@ -138,7 +138,7 @@ type Found struct {
 	Zone           string                 `protobuf:"bytes,4,opt,name=zone,proto3" json:"zone,omitempty"`         // to which the room is pinned
 	AllowedRegions []string               `protobuf:"bytes,5,rep,name=allowed_regions,json=allowedRegions,proto3" json:"allowed_regions,omitempty"`
 	// database is equal in regions that use the same database, and "none" in those that have none. It is empty if the
-	// database wasn't searched, and up to release 1.2.0.
+	// database wasn't searched.
 	Database      string `protobuf:"bytes,6,opt,name=database,proto3" json:"database,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -224,7 +224,7 @@ type Place struct {
 	Location      string                 `protobuf:"bytes,3,opt,name=location,proto3" json:"location,omitempty"`
 	Zones         []string               `protobuf:"bytes,4,rep,name=zones,proto3" json:"zones,omitempty"`
 	Holds         string                 `protobuf:"bytes,5,opt,name=holds,proto3" json:"holds,omitempty"`
-	Rows          *Rows                  `protobuf:"bytes,6,opt,name=rows,proto3" json:"rows,omitempty"` // for a partition of a database, after release 1.2.0
+	Rows          *Rows                  `protobuf:"bytes,6,opt,name=rows,proto3" json:"rows,omitempty"` // for a partition of a database
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

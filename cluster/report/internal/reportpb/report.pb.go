@@ -88,7 +88,7 @@ type Node struct {
 	StuckLinks          []*NamedText           `protobuf:"bytes,3363,rep,name=stuck_links,json=stuckLinks,proto3" json:"stuck_links,omitempty"`                  // by region: the error that keeps the node from reading it
 	NodeLoss            []*PacketLoss          `protobuf:"bytes,4000,rep,name=node_loss,json=nodeLoss,proto3" json:"node_loss,omitempty"`                        // to the other nodes of the region
 	LinkLoss            []*PacketLoss          `protobuf:"bytes,4001,rep,name=link_loss,json=linkLoss,proto3" json:"link_loss,omitempty"`                        // to other regions
-	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent from earlier versions, and while the node starts
+	HasSendHook         *bool                  `protobuf:"varint,4100,opt,name=has_send_hook,json=hasSendHook,proto3,oneof" json:"has_send_hook,omitempty"`      // absent while the node starts
 	SendHookProblem     string                 `protobuf:"bytes,4101,opt,name=send_hook_problem,json=sendHookProblem,proto3" json:"send_hook_problem,omitempty"` // the effect and the cause, if the hook is failing
 	MemoryLive          uint64                 `protobuf:"varint,4200,opt,name=memory_live,json=memoryLive,proto3" json:"memory_live,omitempty"`                 // in bytes
 	MemoryLimit         uint64                 `protobuf:"varint,4201,opt,name=memory_limit,json=memoryLimit,proto3" json:"memory_limit,omitempty"`              // in bytes; 0 if unknown
@@ -99,7 +99,7 @@ type Node struct {
 	FailingProbes       []*NamedText           `protobuf:"bytes,4703,rep,name=failing_probes,json=failingProbes,proto3" json:"failing_probes,omitempty"`       // by region: the error; only from the node that probes
 	PendingSettings     []string               `protobuf:"bytes,4704,rep,name=pending_settings,json=pendingSettings,proto3" json:"pending_settings,omitempty"` // that were reloaded, but need a restart
 	UncoveredNames      []string               `protobuf:"bytes,4705,rep,name=uncovered_names,json=uncoveredNames,proto3" json:"uncovered_names,omitempty"`    // that clients use, but the certificate in edge.tls lacks
-	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"`                                      // see config.Config.Shared; absent from earlier versions
+	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"`                                      // see config.Config.Shared
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -1202,7 +1202,7 @@ type Certificate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Setting       string                 `protobuf:"bytes,1,opt,name=setting,proto3" json:"setting,omitempty"` // of the configuration: edge.tls, peer.tls or peer.tls.ca_file
 	Ends          int64                  `protobuf:"varint,2,opt,name=ends,proto3" json:"ends,omitempty"`      // in seconds since 1970
-	Starts        int64                  `protobuf:"varint,3,opt,name=starts,proto3" json:"starts,omitempty"`  // in seconds since 1970; 0 from earlier versions
+	Starts        int64                  `protobuf:"varint,3,opt,name=starts,proto3" json:"starts,omitempty"`  // in seconds since 1970
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

@@ -185,9 +185,7 @@ groups:
       - alert: ParleyVoterBehind
         expr: |-
           (parley_shard_applied_index < on (region, shard) group_left max by (region, shard) (parley_shard_applied_index offset 2m)
-          and on (region, node, shard) parley_shard_votes == 1
-          or
-          (parley_shard_leader unless on (region, node, shard) parley_shard_applied_index) and on (region, shard) parley_shard_entry_version > 2)
+          and on (region, node, shard) parley_shard_votes == 1)
           unless on (region) min by (region) (label_replace(parley_region_drained, "region", "$1", "name", "(.+)")) == 1
         for: 3m
         labels:

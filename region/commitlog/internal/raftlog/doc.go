@@ -11,7 +11,7 @@
 //   - Open verifies the metadata and every commit, and each read verifies its entry. Damage, which includes missing
 //     files and a truncated log, is a *disk.DamageError. Open then changes no segment, and Salvage can read what is
 //     left.
-//   - Released versions can open this version's files, and vice versa.
+//   - This version opens the files of every release, and the previous release opens this version's.
 //   - After Purge, no file contains entries before the log's first index. A crash during Purge is harmless.
 //   - A closed log can be opened again, also by the same process.
 //

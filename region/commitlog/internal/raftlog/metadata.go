@@ -165,7 +165,8 @@ func (m *metadata) read(tx *bbolt.Tx) error {
 	})
 }
 
-// write stores m, and copies its stable values to where an earlier version reads them.
+// write stores m, and copies its stable values to where an earlier version reads them: that version may go on with a
+// log whose conversion was refused.
 func (m *metadata) write(tx *bbolt.Tx) error {
 	stable, err := tx.CreateBucketIfNotExists([]byte(metadb.StableBucket))
 	if err != nil {

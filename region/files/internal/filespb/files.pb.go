@@ -334,58 +334,6 @@ func (x *Part) GetOffset() int64 {
 	return 0
 }
 
-type FileList struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
-	OnlyDeleted   bool                   `protobuf:"varint,850,opt,name=only_deleted,json=onlyDeleted,proto3" json:"only_deleted,omitempty"` // for Missing: return only the files whose messages were deleted, without asking the store
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *FileList) Reset() {
-	*x = FileList{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[5]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *FileList) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*FileList) ProtoMessage() {}
-
-func (x *FileList) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[5]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use FileList.ProtoReflect.Descriptor instead.
-func (*FileList) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{5}
-}
-
-func (x *FileList) GetIds() []string {
-	if x != nil {
-		return x.Ids
-	}
-	return nil
-}
-
-func (x *FileList) GetOnlyDeleted() bool {
-	if x != nil {
-		return x.OnlyDeleted
-	}
-	return false
-}
-
 type LocateRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Ids           []string               `protobuf:"bytes,1,rep,name=ids,proto3" json:"ids,omitempty"`
@@ -396,7 +344,7 @@ type LocateRequest struct {
 
 func (x *LocateRequest) Reset() {
 	*x = LocateRequest{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[6]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -408,7 +356,7 @@ func (x *LocateRequest) String() string {
 func (*LocateRequest) ProtoMessage() {}
 
 func (x *LocateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[6]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -421,7 +369,7 @@ func (x *LocateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocateRequest.ProtoReflect.Descriptor instead.
 func (*LocateRequest) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{6}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *LocateRequest) GetIds() []string {
@@ -452,7 +400,7 @@ type LocateReply struct {
 
 func (x *LocateReply) Reset() {
 	*x = LocateReply{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[7]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -464,7 +412,7 @@ func (x *LocateReply) String() string {
 func (*LocateReply) ProtoMessage() {}
 
 func (x *LocateReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[7]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -477,7 +425,7 @@ func (x *LocateReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LocateReply.ProtoReflect.Descriptor instead.
 func (*LocateReply) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{7}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *LocateReply) GetUses() []*logpb.FileUse {
@@ -536,7 +484,7 @@ type Holding struct {
 
 func (x *Holding) Reset() {
 	*x = Holding{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[8]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -548,7 +496,7 @@ func (x *Holding) String() string {
 func (*Holding) ProtoMessage() {}
 
 func (x *Holding) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[8]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -561,7 +509,7 @@ func (x *Holding) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holding.ProtoReflect.Descriptor instead.
 func (*Holding) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{8}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *Holding) GetFile() *logpb.File {
@@ -602,14 +550,14 @@ func (x *Holding) GetIsHeld() bool {
 type SettleRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
-	LeavingRegion string                 `protobuf:"bytes,2,opt,name=leaving_region,json=leavingRegion,proto3" json:"leaving_region,omitempty"` // the caller, if it is giving the file up; earlier versions ignore it
+	LeavingRegion string                 `protobuf:"bytes,2,opt,name=leaving_region,json=leavingRegion,proto3" json:"leaving_region,omitempty"` // the caller, if it is giving the file up
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *SettleRequest) Reset() {
 	*x = SettleRequest{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[9]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -621,7 +569,7 @@ func (x *SettleRequest) String() string {
 func (*SettleRequest) ProtoMessage() {}
 
 func (x *SettleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[9]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -634,7 +582,7 @@ func (x *SettleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleRequest.ProtoReflect.Descriptor instead.
 func (*SettleRequest) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{9}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *SettleRequest) GetId() string {
@@ -660,7 +608,7 @@ type SettleReply struct {
 
 func (x *SettleReply) Reset() {
 	*x = SettleReply{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[10]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -672,7 +620,7 @@ func (x *SettleReply) String() string {
 func (*SettleReply) ProtoMessage() {}
 
 func (x *SettleReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[10]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -685,7 +633,7 @@ func (x *SettleReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettleReply.ProtoReflect.Descriptor instead.
 func (*SettleReply) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{10}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *SettleReply) GetIsKeeper() bool {
@@ -705,7 +653,7 @@ type DependingRequest struct {
 
 func (x *DependingRequest) Reset() {
 	*x = DependingRequest{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[11]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -717,7 +665,7 @@ func (x *DependingRequest) String() string {
 func (*DependingRequest) ProtoMessage() {}
 
 func (x *DependingRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[11]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -730,7 +678,7 @@ func (x *DependingRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DependingRequest.ProtoReflect.Descriptor instead.
 func (*DependingRequest) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{11}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *DependingRequest) GetLeavingRegion() string {
@@ -759,7 +707,7 @@ type DependingReply struct {
 
 func (x *DependingReply) Reset() {
 	*x = DependingReply{}
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[12]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -771,7 +719,7 @@ func (x *DependingReply) String() string {
 func (*DependingReply) ProtoMessage() {}
 
 func (x *DependingReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_files_internal_filespb_files_proto_msgTypes[12]
+	mi := &file_region_files_internal_filespb_files_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -784,7 +732,7 @@ func (x *DependingReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DependingReply.ProtoReflect.Descriptor instead.
 func (*DependingReply) Descriptor() ([]byte, []int) {
-	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{12}
+	return file_region_files_internal_filespb_files_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *DependingReply) GetRemaining() int64 {
@@ -840,10 +788,7 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\x04Part\x12'\n" +
 	"\x04file\x18\x01 \x01(\v2\x13.parley.log.v1.FileR\x04file\x12\x12\n" +
 	"\x04data\x18\x02 \x01(\fR\x04data\x12\x16\n" +
-	"\x06offset\x18\x03 \x01(\x03R\x06offset\"@\n" +
-	"\bFileList\x12\x10\n" +
-	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\"\n" +
-	"\fonly_deleted\x18\xd2\x06 \x01(\bR\vonlyDeleted\">\n" +
+	"\x06offset\x18\x03 \x01(\x03R\x06offset\">\n" +
 	"\rLocateRequest\x12\x10\n" +
 	"\x03ids\x18\x01 \x03(\tR\x03ids\x12\x1b\n" +
 	"\tonly_uses\x18\x02 \x01(\bR\bonlyUses\"\xed\x01\n" +
@@ -876,7 +821,7 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\tremaining\x18\x01 \x01(\x03R\tremaining\x12'\n" +
 	"\x0fremaining_bytes\x18\x02 \x01(\x03R\x0eremainingBytes\x12\x12\n" +
 	"\x04lost\x18\x03 \x01(\x03R\x04lost\x12;\n" +
-	"\rlost_examples\x18\x04 \x03(\v2\x16.parley.log.v1.FileUseR\flostExamples2\xd4\x05\n" +
+	"\rlost_examples\x18\x04 \x03(\v2\x16.parley.log.v1.FileUseR\flostExamples2\x93\x05\n" +
 	"\x05Files\x12:\n" +
 	"\x06Create\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x128\n" +
 	"\x04Find\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
@@ -884,8 +829,7 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\x06Finish\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
 	"\x06Remove\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12=\n" +
 	"\x04Read\x12\x1c.parley.files.v1.ReadRequest\x1a\x15.parley.files.v1.Part0\x01\x12@\n" +
-	"\x04Used\x12\x1c.parley.files.v1.UsedRequest\x1a\x1a.parley.files.v1.UsedReply\x12?\n" +
-	"\aMissing\x12\x19.parley.files.v1.FileList\x1a\x19.parley.files.v1.FileList\x12F\n" +
+	"\x04Used\x12\x1c.parley.files.v1.UsedRequest\x1a\x1a.parley.files.v1.UsedReply\x12F\n" +
 	"\x06Locate\x12\x1e.parley.files.v1.LocateRequest\x1a\x1c.parley.files.v1.LocateReply\x12F\n" +
 	"\x06Settle\x12\x1e.parley.files.v1.SettleRequest\x1a\x1c.parley.files.v1.SettleReply\x12O\n" +
 	"\tDepending\x12!.parley.files.v1.DependingRequest\x1a\x1f.parley.files.v1.DependingReplyB=Z;github.com/parley-chat/parley/region/files/internal/filespbb\x06proto3"
@@ -902,31 +846,30 @@ func file_region_files_internal_filespb_files_proto_rawDescGZIP() []byte {
 	return file_region_files_internal_filespb_files_proto_rawDescData
 }
 
-var file_region_files_internal_filespb_files_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_region_files_internal_filespb_files_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
 var file_region_files_internal_filespb_files_proto_goTypes = []any{
 	(*Upload)(nil),           // 0: parley.files.v1.Upload
 	(*ReadRequest)(nil),      // 1: parley.files.v1.ReadRequest
 	(*UsedRequest)(nil),      // 2: parley.files.v1.UsedRequest
 	(*UsedReply)(nil),        // 3: parley.files.v1.UsedReply
 	(*Part)(nil),             // 4: parley.files.v1.Part
-	(*FileList)(nil),         // 5: parley.files.v1.FileList
-	(*LocateRequest)(nil),    // 6: parley.files.v1.LocateRequest
-	(*LocateReply)(nil),      // 7: parley.files.v1.LocateReply
-	(*Holding)(nil),          // 8: parley.files.v1.Holding
-	(*SettleRequest)(nil),    // 9: parley.files.v1.SettleRequest
-	(*SettleReply)(nil),      // 10: parley.files.v1.SettleReply
-	(*DependingRequest)(nil), // 11: parley.files.v1.DependingRequest
-	(*DependingReply)(nil),   // 12: parley.files.v1.DependingReply
-	(*logpb.File)(nil),       // 13: parley.log.v1.File
-	(*logpb.FileUse)(nil),    // 14: parley.log.v1.FileUse
+	(*LocateRequest)(nil),    // 5: parley.files.v1.LocateRequest
+	(*LocateReply)(nil),      // 6: parley.files.v1.LocateReply
+	(*Holding)(nil),          // 7: parley.files.v1.Holding
+	(*SettleRequest)(nil),    // 8: parley.files.v1.SettleRequest
+	(*SettleReply)(nil),      // 9: parley.files.v1.SettleReply
+	(*DependingRequest)(nil), // 10: parley.files.v1.DependingRequest
+	(*DependingReply)(nil),   // 11: parley.files.v1.DependingReply
+	(*logpb.File)(nil),       // 12: parley.log.v1.File
+	(*logpb.FileUse)(nil),    // 13: parley.log.v1.FileUse
 }
 var file_region_files_internal_filespb_files_proto_depIdxs = []int32{
-	13, // 0: parley.files.v1.Upload.file:type_name -> parley.log.v1.File
-	13, // 1: parley.files.v1.Part.file:type_name -> parley.log.v1.File
-	14, // 2: parley.files.v1.LocateReply.uses:type_name -> parley.log.v1.FileUse
-	8,  // 3: parley.files.v1.LocateReply.holdings:type_name -> parley.files.v1.Holding
-	13, // 4: parley.files.v1.Holding.file:type_name -> parley.log.v1.File
-	14, // 5: parley.files.v1.DependingReply.lost_examples:type_name -> parley.log.v1.FileUse
+	12, // 0: parley.files.v1.Upload.file:type_name -> parley.log.v1.File
+	12, // 1: parley.files.v1.Part.file:type_name -> parley.log.v1.File
+	13, // 2: parley.files.v1.LocateReply.uses:type_name -> parley.log.v1.FileUse
+	7,  // 3: parley.files.v1.LocateReply.holdings:type_name -> parley.files.v1.Holding
+	12, // 4: parley.files.v1.Holding.file:type_name -> parley.log.v1.File
+	13, // 5: parley.files.v1.DependingReply.lost_examples:type_name -> parley.log.v1.FileUse
 	0,  // 6: parley.files.v1.Files.Create:input_type -> parley.files.v1.Upload
 	0,  // 7: parley.files.v1.Files.Find:input_type -> parley.files.v1.Upload
 	0,  // 8: parley.files.v1.Files.Append:input_type -> parley.files.v1.Upload
@@ -934,23 +877,21 @@ var file_region_files_internal_filespb_files_proto_depIdxs = []int32{
 	0,  // 10: parley.files.v1.Files.Remove:input_type -> parley.files.v1.Upload
 	1,  // 11: parley.files.v1.Files.Read:input_type -> parley.files.v1.ReadRequest
 	2,  // 12: parley.files.v1.Files.Used:input_type -> parley.files.v1.UsedRequest
-	5,  // 13: parley.files.v1.Files.Missing:input_type -> parley.files.v1.FileList
-	6,  // 14: parley.files.v1.Files.Locate:input_type -> parley.files.v1.LocateRequest
-	9,  // 15: parley.files.v1.Files.Settle:input_type -> parley.files.v1.SettleRequest
-	11, // 16: parley.files.v1.Files.Depending:input_type -> parley.files.v1.DependingRequest
-	0,  // 17: parley.files.v1.Files.Create:output_type -> parley.files.v1.Upload
-	0,  // 18: parley.files.v1.Files.Find:output_type -> parley.files.v1.Upload
-	0,  // 19: parley.files.v1.Files.Append:output_type -> parley.files.v1.Upload
-	0,  // 20: parley.files.v1.Files.Finish:output_type -> parley.files.v1.Upload
-	0,  // 21: parley.files.v1.Files.Remove:output_type -> parley.files.v1.Upload
-	4,  // 22: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
-	3,  // 23: parley.files.v1.Files.Used:output_type -> parley.files.v1.UsedReply
-	5,  // 24: parley.files.v1.Files.Missing:output_type -> parley.files.v1.FileList
-	7,  // 25: parley.files.v1.Files.Locate:output_type -> parley.files.v1.LocateReply
-	10, // 26: parley.files.v1.Files.Settle:output_type -> parley.files.v1.SettleReply
-	12, // 27: parley.files.v1.Files.Depending:output_type -> parley.files.v1.DependingReply
-	17, // [17:28] is the sub-list for method output_type
-	6,  // [6:17] is the sub-list for method input_type
+	5,  // 13: parley.files.v1.Files.Locate:input_type -> parley.files.v1.LocateRequest
+	8,  // 14: parley.files.v1.Files.Settle:input_type -> parley.files.v1.SettleRequest
+	10, // 15: parley.files.v1.Files.Depending:input_type -> parley.files.v1.DependingRequest
+	0,  // 16: parley.files.v1.Files.Create:output_type -> parley.files.v1.Upload
+	0,  // 17: parley.files.v1.Files.Find:output_type -> parley.files.v1.Upload
+	0,  // 18: parley.files.v1.Files.Append:output_type -> parley.files.v1.Upload
+	0,  // 19: parley.files.v1.Files.Finish:output_type -> parley.files.v1.Upload
+	0,  // 20: parley.files.v1.Files.Remove:output_type -> parley.files.v1.Upload
+	4,  // 21: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
+	3,  // 22: parley.files.v1.Files.Used:output_type -> parley.files.v1.UsedReply
+	6,  // 23: parley.files.v1.Files.Locate:output_type -> parley.files.v1.LocateReply
+	9,  // 24: parley.files.v1.Files.Settle:output_type -> parley.files.v1.SettleReply
+	11, // 25: parley.files.v1.Files.Depending:output_type -> parley.files.v1.DependingReply
+	16, // [16:26] is the sub-list for method output_type
+	6,  // [6:16] is the sub-list for method input_type
 	6,  // [6:6] is the sub-list for extension type_name
 	6,  // [6:6] is the sub-list for extension extendee
 	0,  // [0:6] is the sub-list for field type_name
@@ -967,7 +908,7 @@ func file_region_files_internal_filespb_files_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_files_internal_filespb_files_proto_rawDesc), len(file_region_files_internal_filespb_files_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   13,
+			NumMessages:   12,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -30,7 +30,6 @@ const (
 	Files_Remove_FullMethodName    = "/parley.files.v1.Files/Remove"
 	Files_Read_FullMethodName      = "/parley.files.v1.Files/Read"
 	Files_Used_FullMethodName      = "/parley.files.v1.Files/Used"
-	Files_Missing_FullMethodName   = "/parley.files.v1.Files/Missing"
 	Files_Locate_FullMethodName    = "/parley.files.v1.Files/Locate"
 	Files_Settle_FullMethodName    = "/parley.files.v1.Files/Settle"
 	Files_Depending_FullMethodName = "/parley.files.v1.Files/Depending"
@@ -54,8 +53,6 @@ type FilesClient interface {
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Part], error)
 	// Used reports whether a message of a conversation has a file.
 	Used(ctx context.Context, in *UsedRequest, opts ...grpc.CallOption) (*UsedReply, error)
-	// Missing returns those files that were deleted. Only earlier versions ask.
-	Missing(ctx context.Context, in *FileList, opts ...grpc.CallOption) (*FileList, error)
 	// Locate returns what the region knows of some files.
 	Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error)
 	// Settle makes the region fetch or remove a file, if its own findings call for that.
@@ -151,16 +148,6 @@ func (c *filesClient) Used(ctx context.Context, in *UsedRequest, opts ...grpc.Ca
 	return out, nil
 }
 
-func (c *filesClient) Missing(ctx context.Context, in *FileList, opts ...grpc.CallOption) (*FileList, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(FileList)
-	err := c.cc.Invoke(ctx, Files_Missing_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *filesClient) Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(LocateReply)
@@ -209,8 +196,6 @@ type FilesServer interface {
 	Read(*ReadRequest, grpc.ServerStreamingServer[Part]) error
 	// Used reports whether a message of a conversation has a file.
 	Used(context.Context, *UsedRequest) (*UsedReply, error)
-	// Missing returns those files that were deleted. Only earlier versions ask.
-	Missing(context.Context, *FileList) (*FileList, error)
 	// Locate returns what the region knows of some files.
 	Locate(context.Context, *LocateRequest) (*LocateReply, error)
 	// Settle makes the region fetch or remove a file, if its own findings call for that.
@@ -247,9 +232,6 @@ func (UnimplementedFilesServer) Read(*ReadRequest, grpc.ServerStreamingServer[Pa
 }
 func (UnimplementedFilesServer) Used(context.Context, *UsedRequest) (*UsedReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Used not implemented")
-}
-func (UnimplementedFilesServer) Missing(context.Context, *FileList) (*FileList, error) {
-	return nil, status.Error(codes.Unimplemented, "method Missing not implemented")
 }
 func (UnimplementedFilesServer) Locate(context.Context, *LocateRequest) (*LocateReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Locate not implemented")
@@ -400,24 +382,6 @@ func _Files_Used_Handler(srv interface{}, ctx context.Context, dec func(interfac
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Files_Missing_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(FileList)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Missing(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Missing_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Missing(ctx, req.(*FileList))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _Files_Locate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(LocateRequest)
 	if err := dec(in); err != nil {
@@ -502,10 +466,6 @@ var Files_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Used",
 			Handler:    _Files_Used_Handler,
-		},
-		{
-			MethodName: "Missing",
-			Handler:    _Files_Missing_Handler,
 		},
 		{
 			MethodName: "Locate",

@@ -11,8 +11,6 @@ import (
 	"time"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
@@ -120,9 +118,6 @@ func (p *path) probe(ctx context.Context, from string, padding int) error {
 	request := &linkpb.ProbeRequest{Region: from, Padding: make([]byte, padding)}
 	_, _ = rand.Read(request.Padding) // so that a VPN can't compress it; never fails
 	reply, err := linkpb.NewDetourClient(p.conn).Probe(ctx, request)
-	if status.Code(err) == codes.Unimplemented { // an earlier version has answered
-		err = nil
-	}
 
 	p.mu.Lock()
 	defer p.mu.Unlock()

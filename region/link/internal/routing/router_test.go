@@ -5,13 +5,9 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/wan"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
-	"github.com/parley-chat/parley/region/link/linkpb"
 )
 
 func TestDetourIsTakenOnlyWhenClearlyFaster(t *testing.T) {
@@ -152,14 +148,14 @@ func TestDetoursPassOnlyThroughPermittedRegions(t *testing.T) {
 	})
 }
 
-// eu and sa run a version without detours. sa carries none, and eu can be the end of one.
-func TestDetoursWorkAmongReleasedRegions(t *testing.T) {
+// eu and sa have turned detours off. sa carries none, and eu can be the end of one.
+func TestDetoursWorkAmongRegionsWithoutThem(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		w := newWorld(t, us, eu, ap, sa)
 		w.start(us, 0)
 		w.start(ap, 0)
-		w.start(eu, 0, withoutDetours).SetDetours(Detours{Disabled: true})
-		w.start(sa, 0, withoutDetours).SetDetours(Detours{Disabled: true})
+		w.start(eu, 0).SetDetours(Detours{Disabled: true})
+		w.start(sa, 0).SetDetours(Detours{Disabled: true})
 		w.settle()
 		require.Empty(t, w.begunDetours())
 		require.NoError(t, w.Cut(us, eu))
@@ -169,12 +165,4 @@ func TestDetoursWorkAmongReleasedRegions(t *testing.T) {
 		w.ResetAll()
 		w.reaches("", 2*minHold)
 	})
-}
-
-// withoutDetours makes a node answer like a version without detours.
-func withoutDetours(_ transport.Identity, method string, _ any) error {
-	if method == linkpb.Detour_Probe_FullMethodName || method == linkpb.Detour_Tunnel_FullMethodName {
-		return status.Error(codes.Unimplemented, "unknown service")
-	}
-	return nil
 }
