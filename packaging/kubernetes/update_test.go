@@ -3,7 +3,6 @@ package kubernetes
 import (
 	"encoding/json"
 	"net/http"
-	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -110,13 +109,19 @@ func TestUpdateWaitsUntilEveryPodIsAvailable(t *testing.T) {
 	c.expectVersions()
 }
 
+// releasedChart returns a directory with the chart of a commit.
+func releasedChart(t *testing.T, commit string) string {
+	t.Helper()
+	dir, archive := t.TempDir(), t.TempDir()+"/chart.tar"
+	output(t, nil, "git", "-C", "../..", "archive", "--output", archive, commit+":packaging/kubernetes/parley")
+	output(t, nil, "tar", "-xf", archive, "-C", dir)
+	return dir
+}
+
 func TestReleasedChartUpgradesAndOptsIntoThePolicy(t *testing.T) {
 	slowtest.Mark(t, "check-kubernetes")
-	c, dir := startCluster(t), t.TempDir()
-	output(t, nil, "git", "-C", "../..", "archive", "--output", dir+"/chart.tar", "824251b0:packaging/kubernetes/parley")
-	require.NoError(t, os.Mkdir(dir+"/parley", 0o700))
-	output(t, nil, "tar", "-xf", dir+"/chart.tar", "-C", dir+"/parley")
-	c.helm("install", "us-east", dir+"/parley", "--set", slowValues)
+	c := startCluster(t)
+	c.helm("install", "us-east", releasedChart(t, "824251b0"), "--set", slowValues)
 	c.setReady(long, "us-east-2", "us-east-3")
 
 	const warning = "WARNING: Updates can stop a pod"
@@ -140,6 +145,33 @@ func TestReleasedChartUpgradesAndOptsIntoThePolicy(t *testing.T) {
 	c.expectVersions("v1", "v2", "v3")
 	c.helm("rollback", "us-east", "1")
 	c.expectVersions("v1", "v2", "v1")
+}
+
+// Pods of an older release make a new node exit, so its pod never gets ready until they have all stopped.
+func TestUpgradeFromAnOlderReleaseStallsUntilAllPodsAreStopped(t *testing.T) {
+	slowtest.Mark(t, "check-kubernetes")
+	c := startCluster(t)
+	upgrade := func() string {
+		return c.helm("upgrade", "us-east", "parley", "--no-hooks", "--set", slowValues+",image.tag=v2")
+	}
+	c.helm("install", "us-east", releasedChart(t, "8ec08a91"), "--no-hooks", "--set", slowValues)
+	c.setReady(long, "us-east-1", "us-east-2", "us-east-3")
+
+	require.Contains(t, upgrade(), "describe pod us-east-3")
+	c.expectVersions("v1", "v1", "v2")
+	c.setReady(down, "us-east-3")
+	c.kubectl("wait", "statefulset/us-east", "--for=jsonpath={.status.updatedReplicas}=1")
+	c.expectVersions("v1", "v1", "v2")
+	require.Contains(t, c.kubectl("get", "pod", "us-east-3", "--output=yaml"), "FallbackToLogsOnError")
+
+	c.helm("rollback", "us-east", "--no-hooks")
+	c.expectVersions("v1", "v1", "v1")
+
+	c.runManual(t.TempDir(), "--for=delete")
+	require.Empty(t, c.kubectl("get", "pods", "--output=name"))
+	upgrade()
+	c.expectVersions("v2", "v2", "v2") // together, because none is ready alone
+	require.Len(t, strings.Fields(c.kubectl("get", "pvc", "--output=name")), 3)
 }
 
 func TestDefaultValuesNeedNoRightsOutsideTheNamespace(t *testing.T) {

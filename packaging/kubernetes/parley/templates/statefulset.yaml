@@ -68,6 +68,7 @@ spec:
         - name: parley
           {{- include "parley.container" . | nindent 10 }}
           args: [serve, --config, /etc/parley/parley.yaml]
+          terminationMessagePolicy: FallbackToLogsOnError # so that kubectl describe says why a node has exited
           env:
             - { name: PARLEY_NODE, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
             {{- include "parley.env" . | nindent 12 }}
