@@ -39,6 +39,7 @@ func TestRegionsAreAddedChangedAndRemoved(t *testing.T) {
 		{"a node accepts its files, and renews its certificate despite invalid ones", c.refreshNode},
 		{"a typing error in settings fails the plan", c.planMistake},
 		{"an upgrade keeps the voters' disks", c.upgradePackage},
+		{"the manual's commands stop all nodes, and upgrade them together", c.upgradeStopped},
 		{"a region grows to six voters", c.grow},
 		{"a removal destroys nothing until the users have moved", c.failRemoval},
 		{"the same command then removes the region", c.removeRegion},
@@ -216,6 +217,32 @@ func (c *cloud) upgradePackage(t *testing.T) {
 	c.must(t, "cd regions/us-east && WAIT_MINUTES=1 ../../replace-voters us-east-2")
 	require.Equal(t, kept, addressAndDisk())
 	require.Contains(t, c.attribute(t, "us-east", voter, "user_data"), "parley_1.1.0")
+}
+
+func (c *cloud) upgradeStopped(t *testing.T) {
+	const (
+		inRegion = "set -e; cd regions/us-east; export AWS_REGION=us-east-1\n"
+		edgeSize = `aws autoscaling describe-auto-scaling-groups --auto-scaling-group-names parley-us-east-edge |
+			jq -r '.AutoScalingGroups[] | "\(.MinSize) to \(.MaxSize)"'`
+		disks = `tofu -chdir=regions/us-east show -json |
+			jq -c '[.values | .. | objects | select(.type == "aws_volume_attachment").values.volume_id]'`
+	)
+	stop, start := twoBlocksOf(t, "../../docs/operate/aws.md", "Upgrade from an older release")
+	kept := c.must(t, disks)
+
+	c.write(t, "commands", "")
+	c.must(t, inRegion+stop)
+	require.Equal(t, "0 to 0", c.must(t, edgeSize))
+	require.Equal(t, strings.Repeat("us-east: sudo systemctl disable --now parley\n", 3), c.read(t, "commands"))
+
+	c.replace(t, "regions/us-east/terraform.tfvars", "1.1.0", "1.4.0")
+	c.must(t, inRegion+start)
+	require.Equal(t, "3 to 12", c.must(t, edgeSize))
+	require.Equal(t, kept, c.must(t, disks))
+	for _, voter := range []string{"us-east-1", "us-east-2", "us-east-3"} {
+		userData := c.attribute(t, "us-east", `module.voters.aws_instance.voter["`+voter+`"]`, "user_data")
+		require.Contains(t, userData, "parley_1.4.0", voter)
+	}
 }
 
 func (c *cloud) grow(t *testing.T) {
