@@ -58,7 +58,7 @@ func nodeNames(nodes []int) (all []string) {
 func (r *placedRegion) dataDir(node int) string { return filepath.Join(r.dir, placedName(node)) }
 
 // configure sets the binary, log.voters and log.replicas of all nodes for their next start. With 0 replicas, it omits
-// the setting, which a released binary rejects.
+// the setting, which the oldest releases reject.
 func (r *placedRegion) configure(program string, voters []int, replicas int) {
 	r.t.Helper()
 	log := fmt.Sprintf("voters: [%s], shards: %d", strings.Join(nodeNames(voters), ", "), r.shards)
@@ -76,14 +76,6 @@ node: %s
 data_dir: %s
 gossip: { listen: %q, join: [%s] }
 log: { %s }`, placedName(i), r.dataDir(i), seeds[i], strings.Join(slices.Delete(quoted(seeds), i, i+1), ", "), log))
-	}
-}
-
-// stop shuts nodes down, one after the other.
-func (r *placedRegion) stop(nodes ...int) {
-	for _, i := range nodes {
-		r.signal(i, os.Interrupt)
-		_ = r.nodes[i].Wait() // a released binary returns an error if its shutdown was cut short
 	}
 }
 

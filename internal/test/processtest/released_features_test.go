@@ -78,8 +78,11 @@ func (w *releasedWorld) describe() string {
 	return text.String()
 }
 
-func (w *releasedWorld) user(name string) *testUser {
-	return w.users[slices.IndexFunc(w.users, func(p *testUser) bool { return p.name == name })]
+func (w *releasedWorld) user(name string) *testUser { return findUser(w.users, name) }
+
+// findUser returns the user with a name, who must be among users.
+func findUser(users []*testUser, name string) *testUser {
+	return users[slices.IndexFunc(users, func(p *testUser) bool { return p.name == name })]
 }
 
 // conversations returns ada's conversations.

@@ -35,7 +35,7 @@ func TestReleasedDataIsKept(t *testing.T) {
 // releasedData is one kind of data that a release has written.
 type releasedData struct {
 	releasetest.Release
-	kind string // log, database or storage
+	kind string // log, database, storage, voters or placed
 }
 
 // dataOf returns the data that is stored for a release.
@@ -43,6 +43,14 @@ func dataOf(r releasetest.Release) []releasedData {
 	all := []releasedData{{r, "log"}, {r, "database"}}
 	if r.Entries >= 3 { // the first version with files and backups
 		all = append(all, releasedData{r, "storage"})
+	}
+
+	// These kinds need several processes, so only the oldest release that supports each has it, and a recent one.
+	if r.Entries == 2 || r.Entries == 9 {
+		all = append(all, releasedData{r, "voters"})
+	}
+	if r.Entries == 4 || r.Entries == 10 {
+		all = append(all, releasedData{r, "placed"})
 	}
 	return all
 }
@@ -130,11 +138,17 @@ func restoreDump(t *testing.T, r releasedData) string {
 func unpack(t *testing.T, r releasedData) string {
 	t.Helper()
 	dir := t.TempDir()
+	extract(t, r, dir)
+	return dir
+}
+
+// extract adds released data to a folder.
+func extract(t *testing.T, r releasedData, dir string) {
+	t.Helper()
 	data, err := zip.OpenReader(r.path(".zip"))
 	require.NoError(t, err)
 	require.NoError(t, os.CopyFS(dir, data))
 	require.NoError(t, data.Close())
-	return dir
 }
 
 // requireReleasedDataServed starts three regions with released data, compares what each user receives with what the

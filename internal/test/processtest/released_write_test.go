@@ -49,8 +49,11 @@ func TestWriteReleasedData(t *testing.T) {
 			}
 
 			write := writeRegions
-			if r.kind == "storage" {
+			switch r.kind {
+			case "storage":
 				write = writeStorage
+			case "voters", "placed":
+				write = writeVoters
 			}
 			dir := t.TempDir()
 			text := write(t, r, dir)

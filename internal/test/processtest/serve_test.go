@@ -192,13 +192,28 @@ func (r *serveProcesses) start(nodes ...int) {
 	awaitServing(r.t, started...)
 }
 
-// kill kills a node, if it is running.
-func (r *serveProcesses) kill(i int) { r.nodes[i].end(os.Kill) }
+// stop shuts nodes down, one after the other.
+func (r *serveProcesses) stop(nodes ...int) {
+	for _, i := range nodes {
+		r.signal(i, os.Interrupt)
+		_ = r.nodes[i].Wait() // a released binary returns an error if its shutdown was cut short
+	}
+}
+
+// kill kills those of some nodes that are running.
+func (r *serveProcesses) kill(nodes ...int) {
+	for _, i := range nodes {
+		r.nodes[i].end(os.Kill)
+	}
+}
+
+// dataDirOf returns the data directory of a node of startProcesses or startAlone.
+func (r *serveProcesses) dataDirOf(i int) string { return filepath.Join(r.dir, fmt.Sprint("data-", i)) }
 
 // loseDisk kills a node of startProcesses or startAlone, and deletes its data.
 func (r *serveProcesses) loseDisk(i int) {
 	r.kill(i)
-	require.NoError(r.t, os.RemoveAll(filepath.Join(r.dir, fmt.Sprint("data-", i))))
+	require.NoError(r.t, os.RemoveAll(r.dataDirOf(i)))
 }
 
 func (r *serveProcesses) signal(i int, s os.Signal) {
