@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/internal/slo/slorules/alertmanagertest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/internal/test/storetest"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -276,6 +277,12 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			}
 		}
 	}
+
+	release, releaseAlerts := lastRelease(s.t), []string{"ParleyVersionsDiffer"}
+	if release.Entries < state.Version { // it can't apply today's entries
+		releaseAlerts = append(releaseAlerts, "ParleyVoterBehind")
+	}
+
 	return []incident{{
 		name: "none: a voter is added",
 		cause: func() func() {
@@ -406,9 +413,9 @@ func (s *stage) incidents(p *monitor, database *storetest.Server, said *atomic.I
 			}
 		},
 	}, {
-		name: "a voter runs an earlier version", alerts: []string{"ParleyVoterBehind", "ParleyVersionsDiffer"},
+		name: "a voter runs the last release", alerts: releaseAlerts, also: []string{"ParleyNodeNotReady"},
 		cause: func() func() {
-			s.restart(2, formerProgram)
+			s.restart(2, binaryOf(s.t, release))
 			return again(2, program)
 		},
 	}, {

@@ -143,10 +143,7 @@ func (s *stage) configure() {
 		if s.noDetours {
 			more += "detours: { enabled: false }\n"
 		}
-		admin := fmt.Sprintf("listen: %q", s.address(1000, i))
-		if n.program[0] != formerProgram { // which rejects objectives that were added later
-			admin += ", objectives_file: " + s.objectives()
-		}
+		admin := fmt.Sprintf("listen: %q, objectives_file: %s", s.address(1000, i), s.objectives())
 		text := fmt.Sprintf(`
 region: %[1]s
 node: %[2]s
@@ -176,10 +173,8 @@ func quoted(all []string) []string {
 func (s *stage) launch(i int) {
 	s.t.Helper()
 	n := s.nodes[i]
-	args := slices.Concat(n.program[1:], []string{"serve", "--config", filepath.Join(s.dir, n.name+".yaml")})
-	if n.program[0] != formerProgram {
-		args = append(args, "--clock-steps")
-	}
+	file := filepath.Join(s.dir, n.name+".yaml")
+	args := slices.Concat(n.program[1:], []string{"serve", "--config", file, "--clock-steps"})
 
 	cmd := run(s.owner, n.program[0], args...)
 	var err error

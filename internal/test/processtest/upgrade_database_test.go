@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/test/releasetest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/event"
@@ -24,13 +25,12 @@ type storedRegion struct {
 	texts    []string // of the room
 }
 
-// startFormerWithDatabase starts the released binary on a database that it has created.
-func startFormerWithDatabase(t *testing.T) *storedRegion {
+// startReleaseWithDatabase starts a release's binary on a database that it has created.
+func startReleaseWithDatabase(t *testing.T, release releasetest.Release) *storedRegion {
 	t.Helper()
-	require.NotEmpty(t, formerProgram, "FORMER_PARLEY: want the released binary to upgrade from")
 	r := &storedRegion{serveProcesses: newProcesses(t), database: storetest.Database(t)}
-	r.migrate(formerProgram)
-	r.restart(formerProgram)
+	r.migrate(binaryOf(t, release))
+	r.restart(binaryOf(t, release))
 
 	ann := r.connect("ann", "us-east", 0)
 	defer ann.Close()
@@ -114,21 +114,10 @@ func (r *storedRegion) awaitStatus(text string) {
 	})
 }
 
-func TestReleaseRunsOnTheMigratedDatabaseUntilFinalizingBindsIt(t *testing.T) {
-	slowtest.Mark(t, "check-upgrade")
-	t.Parallel()
-	r := startFormerWithDatabase(t)
-
-	r.migrate(build(t))
-	r.say("after the migration")
-	r.restart(build(t))
-	r.say("after the upgrade")
-	r.restart(formerProgram)
-	r.say("after the rollback")
-
-	r.restart(build(t))
-	require.Empty(t, parley(t, "admin", "finalize-upgrade", "--admin", r.admin(0)).Failure())
-	r.say("after finalizing")
+// requireBound checks that the region refuses another database, and goes on with its own.
+func (r *storedRegion) requireBound() {
+	t := r.t
+	t.Helper()
 	own := r.database
 	r.database = storetest.Database(t)
 	r.migrate(build(t))
@@ -140,10 +129,52 @@ func TestReleaseRunsOnTheMigratedDatabaseUntilFinalizingBindsIt(t *testing.T) {
 	r.say("after the mix-up")
 }
 
+func TestRegionWithADatabaseCanBeRolledBackToTheLastRelease(t *testing.T) {
+	slowtest.Mark(t, "check-upgrade")
+	runWith(t, testRollbackWithDatabase, lastRelease(t))
+}
+
+func testRollbackWithDatabase(t *testing.T, release releasetest.Release) {
+	r := startReleaseWithDatabase(t, release)
+	r.migrate(build(t))
+	r.say("after the migration")
+	r.restart(build(t))
+	r.say("after the upgrade")
+	r.restart(binaryOf(t, release))
+	r.say("after the rollback")
+
+	r.restart(build(t))
+	mustRun(t, "admin", "finalize-upgrade", "--admin", r.admin(0))
+	r.say("after finalizing")
+	r.requireBound()
+}
+
+// An operator whose rolling upgrade was refused has already migrated the database, so the release must go on with it.
+// After a kill, today's binary converts the log and binds the database, without waiting to be finalized.
+func TestOlderReleaseRunsOnTheMigratedDatabaseUntilTheUpgradeBindsIt(t *testing.T) {
+	slowtest.Mark(t, "check-upgrade")
+	runWith(t, testOlderReleaseWithDatabase, olderReleases(t)...)
+}
+
+func testOlderReleaseWithDatabase(t *testing.T, release releasetest.Release) {
+	r := startReleaseWithDatabase(t, release)
+	r.migrate(build(t))
+	r.say("after the migration")
+
+	r.kill(0)
+	r.restart(build(t))
+	r.say("after the upgrade")
+	r.requireBound()
+}
+
 func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 	slowtest.Mark(t, "check-upgrade")
-	t.Parallel()
-	old := startFormerWithDatabase(t)
+	runWith(t, testPartitionOfAnIdleRelease, releasetest.All(t)...)
+}
+
+func testPartitionOfAnIdleRelease(t *testing.T, release releasetest.Release) {
+	t.Parallel() // it mostly waits for the partition to stay silent
+	old := startReleaseWithDatabase(t, release)
 	old.migrate(build(t))
 	until(t, func() string { // a release that copies records takes a second to give its idle shards a position
 		if shards := history(t, old.database, "SELECT DISTINCT shard::text FROM records"); len(shards) == 1 {
@@ -156,7 +187,7 @@ func TestNewInstallationLeavesThePartitionToAnIdleRelease(t *testing.T) {
 
 	fresh := &storedRegion{serveProcesses: newProcesses(t), database: old.database, room: old.room, texts: old.texts}
 	fresh.restart(build(t))
-	if formerEntries == "2" { // the first release gives no sign while it is idle
+	if release.Entries == 2 { // the first release gives no sign while it is idle
 		fresh.awaitStatus("an earlier release wrote there, and may still be running")
 	} else {
 		fresh.awaitStatus("a running region writes there")
