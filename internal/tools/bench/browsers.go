@@ -108,7 +108,7 @@ func (b *Browsers) signIn(c *parleyConn, open openRoom) (_ *wire.Welcome, hasNew
 		Partial:        true,
 		Progress:       true,
 		Calls:          true,
-		HeartbeatMS:    pingInterval.Milliseconds(),
+		HeartbeatMS:    visibleHeartbeat.Milliseconds(),
 	}
 	if c.isHidden {
 		c.hello.HeartbeatMS = hiddenHeartbeat.Milliseconds()
@@ -123,7 +123,6 @@ func (b *Browsers) signIn(c *parleyConn, open openRoom) (_ *wire.Welcome, hasNew
 		return nil, false, err
 	}
 
-	c.hasHeartbeats.Store(welcome.Heartbeats)
 	b.memories.Store(c.user, memoryOf(welcome, open.id))
 	return welcome, hasNews, nil
 }
@@ -135,13 +134,7 @@ func (b *Browsers) load(ctx context.Context, c *parleyConn, open openRoom) error
 		return err
 	}
 
-	requests := firstScreen(welcome, open, hasNews)
-	if welcome.Sync {
-		err = b.sync(ctx, c, requests)
-	} else {
-		_, err = c.askAll(ctx, requests.Parts()...)
-	}
-	if err != nil {
+	if err := b.sync(ctx, c, firstScreen(welcome, open, hasNews)); err != nil {
 		return errors.Join(err, c.Close())
 	}
 	return nil

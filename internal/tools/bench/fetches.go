@@ -6,25 +6,16 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"slices"
 )
 
-// distanceProbes is how often the web client measures the round trip to a region, after one request that doesn't count.
-const distanceProbes = 3
-
 // fetchAfterWelcome makes the HTTP requests with which the web client follows a welcome. It looks for a new version,
-// and lists the regions. Releases without heartbeats also measure their own region, which later ones know from their
-// pings to be the nearest. Whatever has ended the WebSocket has also ended the browser's other connections, so the
+// and lists the regions. Whatever has ended the WebSocket has also ended the browser's other connections, so the
 // requests need a new one.
 func (b *Browsers) fetchAfterWelcome(ctx context.Context, c *parleyConn) error {
 	transport := &http.Transport{TLSClientConfig: b.TLS.Clone(), ForceAttemptHTTP2: true}
 	defer transport.CloseIdleConnections()
 
-	paths := []string{"/", "/v1/locate"}
-	if !c.hasHeartbeats.Load() {
-		paths = append(paths, slices.Repeat([]string{"/v1/locate"}, 1+distanceProbes)...)
-	}
-	for _, path := range paths {
+	for _, path := range []string{"/", "/v1/locate"} {
 		if err := fetch(ctx, transport, c.baseURL+path); err != nil {
 			return fmt.Errorf("GET %s: %w", c.baseURL+path, err)
 		}

@@ -175,13 +175,8 @@ func (p *page) cursor() event.Cursor {
 
 // writeFrames writes the outbox, read marks and pings until the page ends.
 func (p *page) writeFrames(write func(frame []byte) error) error {
-	pings := firstPingsWithoutHeartbeats // on this connection. The first connection leaves out the early ones
-	var pingDue <-chan time.Time
-	if !p.conn.Load().hasHeartbeats.Load() {
-		pingDue = time.After(rand.N(pingInterval)) //nolint:gosec // not a secret
-	}
-
-	var markDue <-chan time.Time
+	pings := 0 // on this connection. The first connection leaves them out
+	var pingDue, markDue <-chan time.Time
 	for {
 		var frame []byte
 		select {
@@ -201,7 +196,7 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 			continue
 		case <-pingDue:
 			pings++
-			pingDue = p.nextPing(pings)
+			pingDue = nextPing(pings)
 			frame = p.ping()
 		case frame = <-p.outbox:
 		}
@@ -212,17 +207,13 @@ func (p *page) writeFrames(write func(frame []byte) error) error {
 	}
 }
 
-// nextPing returns when the next ping is due after some on this connection. With heartbeats, only one follows the first
-// pings, to report the round trips to the regions. It is sent early, so that it counts toward its reconnect.
-func (p *page) nextPing(sent int) <-chan time.Time {
-	hasHeartbeats := p.conn.Load().hasHeartbeats.Load()
-	switch {
-	case hasHeartbeats && sent <= firstPings, !hasHeartbeats && sent < firstPingsWithoutHeartbeats:
-		return time.After(firstPingInterval)
-	case hasHeartbeats:
+// nextPing returns when the next ping is due after some on this connection. Only one follows the first pings, to report
+// the round trips to the regions. It is sent early, so that it counts toward its reconnect.
+func nextPing(sent int) <-chan time.Time {
+	if sent > firstPings {
 		return nil
 	}
-	return time.After(pingInterval)
+	return time.After(firstPingInterval)
 }
 
 func (p *page) ping() []byte {

@@ -116,8 +116,6 @@ type parleyConn struct {
 	isReading   bool   // start has succeeded
 	closed      atomic.Bool
 	answers     chan wire.ServerFrame // to a request other than a message
-	// hasHeartbeats is set if the welcome has promised heartbeat frames.
-	hasHeartbeats atomic.Bool
 
 	// Optional, and set before the sign-in.
 	hello          wire.Hello // its options

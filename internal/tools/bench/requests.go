@@ -18,28 +18,23 @@ const (
 	firstRequest = 2
 	// firstMessage is above the ids of the requests whose responses are awaited.
 	firstMessage = 1000
-	// maxAsked is the most requests in one askAll.
+	// maxAsked is the most requests in one sync.
 	maxAsked = 8
 	// atOnce is the maximum number of users in one request.
 	atOnce = 200
 )
 
-// ask is askAll for one request.
+// ask sends a request, and returns its response. It repeats the request while the service is too busy. Only one call of
+// ask or sync may be in progress.
 func (c *parleyConn) ask(ctx context.Context, f wire.ClientFrame) (wire.ServerFrame, error) {
-	answers, err := c.askAll(ctx, f)
+	answers, err := c.sendAndAwait(ctx, []wire.ClientFrame{f}, []wire.ClientFrame{f})
 	if err != nil {
 		return nil, err
 	}
 	return answers[0], nil
 }
 
-// askAll sends requests, and returns their responses in any order. It repeats those for which the service is too busy.
-// Only one call may be in progress.
-func (c *parleyConn) askAll(ctx context.Context, frames ...wire.ClientFrame) ([]wire.ServerFrame, error) {
-	return c.sendAndAwait(ctx, frames, frames)
-}
-
-// sync is askAll for a sync and its parts.
+// sync sends a sync, and waits for the responses to all its parts.
 func (c *parleyConn) sync(ctx context.Context, f *wire.Sync) (*wire.Synced, error) {
 	answers, err := c.sendAndAwait(ctx, []wire.ClientFrame{f}, append(f.Parts(), f))
 	for _, answer := range answers {

@@ -16,12 +16,11 @@ import (
 const (
 	typingInterval = 3 * time.Second
 	markDelay      = time.Second
-	pingInterval   = 15 * time.Second // or that of heartbeats, if the service sends them
-	// hiddenHeartbeat is the interval between the heartbeats for a hidden page.
-	hiddenHeartbeat = time.Minute
-	// A connection begins with pings that measure the node's clock. Releases without heartbeats send more.
-	firstPings, firstPingsWithoutHeartbeats = 2, 4
-	firstPingInterval                       = 400 * time.Millisecond
+	// The intervals between the heartbeats for a visible and a hidden page.
+	visibleHeartbeat, hiddenHeartbeat = 15 * time.Second, time.Minute
+	// A connection begins with pings that measure the node's clock.
+	firstPings        = 2
+	firstPingInterval = 400 * time.Millisecond
 )
 
 // typingSignals is how many signals precede a message, and typingLead is how early the last one is sent.

@@ -31,7 +31,7 @@ func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 		"web/static/js/state/client.mjs":   fmt.Sprintf("const NEARBY = %d;", watchedPartners),
 		"web/static/js/state/activity.mjs": fmt.Sprintf("const COUNTED = %d;", activityPage),
 		"web/static/js/state/threads.mjs":  fmt.Sprintf("const PAGE = %d;", threadsPage),
-		"client/js/connection.mjs":         fmt.Sprintf("const PINGEVERY = %d;", pingInterval.Milliseconds()),
+		"client/js/connection.mjs":         fmt.Sprintf("const PINGEVERY = %d;", visibleHeartbeat.Milliseconds()),
 	} {
 		source, err := os.ReadFile("../../../edge/" + file)
 		require.NoError(t, err)
@@ -41,7 +41,7 @@ func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 	source, err := os.ReadFile("../../../edge/client/js/connection.mjs")
 	require.NoError(t, err)
 	for name, value := range map[string]int64{
-		"PING_FIRST": firstPingInterval.Milliseconds(), "PING_FIRST_COUNT": firstPings, "PROBES": distanceProbes,
+		"PING_FIRST": firstPingInterval.Milliseconds(), "PING_FIRST_COUNT": firstPings,
 		"HEARTBEAT_HIDDEN": hiddenHeartbeat.Milliseconds(),
 	} {
 		want := strings.ReplaceAll(fmt.Sprintf("const %s = %d;", name, value), "_", "")
@@ -51,7 +51,7 @@ func TestPagesHaveTheWebClientsTimingAndSizes(t *testing.T) {
 
 func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
-		p := connectedPage(false)
+		p := connectedPage()
 		defer p.end()
 		marks, pings := make(chan string, 10), make(chan string, 10)
 		go p.writeFrames(func(frame []byte) error {
@@ -70,44 +70,38 @@ func TestPageSendsOneMarkForTheEventsOfASecond(t *testing.T) {
 		require.Contains(t, <-marks, `"upto":"eu-west.bbbbbb:1,us-east.aaaaaa:3","room_only":true`)
 		require.WithinRange(t, time.Now(), start.Add(markDelay), start.Add(markDelay+maxDisplayDelay))
 
-		time.Sleep(time.Until(start.Add(2 * pingInterval))) // virtual time
+		time.Sleep(time.Until(start.Add(2 * visibleHeartbeat))) // virtual time
 		require.Empty(t, marks)
-		require.Len(t, pings, 2)
+		require.Empty(t, pings)
 	})
 }
 
-func TestHiddenPageIsAwayAndPingsAsItsReleaseDoesAfterAReconnect(t *testing.T) {
-	for hasHeartbeats, want := range map[bool]int{
-		false: firstPingsWithoutHeartbeats + 2,
-		true:  firstPings + 1,
-	} {
-		clocktest.Bubble(t, func(t *testing.T) {
-			p := connectedPage(hasHeartbeats)
-			defer p.end()
-			p.isHidden = true
-			p.see(position{[]byte("us-east.aaaaaa"), 3})
-			signal(p.reconnected)
+func TestHiddenPageIsAwayAndPingsOnlyAfterAReconnect(t *testing.T) {
+	clocktest.Bubble(t, func(t *testing.T) {
+		p := connectedPage()
+		defer p.end()
+		p.isHidden = true
+		p.see(position{[]byte("us-east.aaaaaa"), 3})
+		signal(p.reconnected)
 
-			frames := make(chan string, 10)
-			go p.writeFrames(func(frame []byte) error {
-				frames <- string(frame)
-				return nil
-			})
-
-			time.Sleep(5 * pingInterval / 2) // virtual time
-			require.Len(t, frames, want)
-			for range want {
-				require.JSONEq(t, `{"t":"ping","id":1000,"away":true}`, <-frames)
-			}
+		frames := make(chan string, 10)
+		go p.writeFrames(func(frame []byte) error {
+			frames <- string(frame)
+			return nil
 		})
-	}
+
+		time.Sleep(2 * hiddenHeartbeat) // virtual time
+		require.Len(t, frames, firstPings+1)
+		for range firstPings + 1 {
+			require.JSONEq(t, `{"t":"ping","id":1000,"away":true}`, <-frames)
+		}
+	})
 }
 
 // connectedPage returns a page that has had a welcome.
-func connectedPage(hasHeartbeats bool) *page {
+func connectedPage() *page {
 	p := newPage(nil)
 	p.conn.Store(&parleyConn{})
-	p.conn.Load().hasHeartbeats.Store(hasHeartbeats)
 	return p
 }
 

@@ -104,7 +104,7 @@ func (b *localNodes) measureLiveMemory(ctx context.Context) {
 
 	b.live = make([]int, len(b.pids))
 	for i, url := range b.admins {
-		sums, _ := sumMetrics(ctx, url, []string{liveMetric}) // a killed node or an earlier release has none
+		sums, _ := sumMetrics(ctx, url, []string{liveMetric}) // a killed node has none
 		b.live[i] = int(sums[liveMetric])
 	}
 }
