@@ -10,10 +10,12 @@ from moto.autoscaling.responses import AutoScalingResponse
 from moto.core.responses import ActionResult
 from moto.dynamodb.responses import DynamoHandler
 from moto.ec2.models.elastic_block_store import EBSBackend
+from moto.ec2.models.launch_templates import LaunchTemplate
 from moto.ec2.models.subnets import Subnet
 from moto.ec2.models.vpcs import VPCBackend
 from moto.ec2.responses import EC2Response
 from moto.ec2.responses.vpc_peering_connections import DESCRIBE_VPC_PEERING_CONNECTIONS_RESPONSE
+from moto.ec2.utils import parse_user_data
 from moto.elbv2.models import ELBv2Backend
 from moto.elbv2.responses import ELBV2Response
 from moto.moto_server.werkzeug_app import DomainDispatcherApplication
@@ -135,6 +137,14 @@ def modify_listener(self, modify=ELBV2Response.modify_listener):
     [listener] = self.elbv2_backend.describe_listeners(None, [self._get_param("ListenerArn")])
     listener.alpn_policy = self._get_param("AlpnPolicy", listener.alpn_policy)
     return modify(self)
+
+
+@method_of(LaunchTemplate)
+def create_version(self, data, description, create=LaunchTemplate.create_version):
+    """moto decodes the user data of a template's first version only, and can't launch instances from a later one."""
+    if isinstance(data.get("UserData"), str):
+        data["UserData"] = parse_user_data(data["UserData"])
+    return create(self, data, description)
 
 
 @method_of(AutoScalingResponse)
