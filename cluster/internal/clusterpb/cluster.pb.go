@@ -816,8 +816,8 @@ type FoundReply struct {
 	Last          uint64                 `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`                                            // index of its last entry
 	Failed        bool                   `protobuf:"varint,4,opt,name=failed,proto3" json:"failed,omitempty"`                                        // it must not lead the shard now
 	DiskWaitMs    *int64                 `protobuf:"varint,5,opt,name=disk_wait_ms,json=diskWaitMs,proto3,oneof" json:"disk_wait_ms,omitempty"`      // the mean wait for its disk
-	FreeReserves  *float64               `protobuf:"fixed64,6,opt,name=free_reserves,json=freeReserves,proto3,oneof" json:"free_reserves,omitempty"` // its free disk space, in multiples of its reserve; likewise
-	Committed     *uint64                `protobuf:"varint,7,opt,name=committed,proto3,oneof" json:"committed,omitempty"`                            // index of the last entry that it knows to be committed; likewise
+	FreeReserves  *float64               `protobuf:"fixed64,6,opt,name=free_reserves,json=freeReserves,proto3,oneof" json:"free_reserves,omitempty"` // its free disk space, in multiples of its reserve
+	Committed     *uint64                `protobuf:"varint,7,opt,name=committed,proto3,oneof" json:"committed,omitempty"`                            // index of the last entry that it knows to be committed
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
