@@ -32,6 +32,9 @@ type devProcess struct {
 }
 
 // startDev starts parley dev, and waits until every region can send to every other one.
+//
+// A test whose regions have several nodes must not be parallel. Their one process gets no more CPU time than any single
+// node of another test, which on a busy machine is too little for their heartbeats, so the shards lose their leaders.
 func startDev(t testing.TB, args ...string) *devProcess {
 	t.Helper()
 	d := &devProcess{t: t, args: args}

@@ -20,7 +20,6 @@ import (
 
 // A node exports its own state to Prometheus, and that of the others as it sees them.
 func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
-	t.Parallel()
 	d := startDev(t, "--regions", "us-east,eu-west", "--nodes", "3", "--wan", "false")
 	alice := d.connect(0, "alice")
 	var room event.Conv

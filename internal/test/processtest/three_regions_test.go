@@ -20,7 +20,6 @@ import (
 
 // Three regions with three nodes each, and users on all of them.
 func TestThreeRegionsTalk(t *testing.T) {
-	t.Parallel()
 	d := startDev(t, "--wan", "5ms", "--shards", "2")
 	t.Run("few", func(t *testing.T) { testMessagesBetweenRegions(t, d) })
 	t.Run("everywhere", func(t *testing.T) { testConcurrentFirstSignIns(t, d) })
@@ -271,7 +270,6 @@ func testCrowdedRooms(t *testing.T, d *devProcess) {
 // A region is cut off until both sides have accepted 300 more messages. Then all nodes are killed while users talk, and
 // started again. No acknowledged message is lost or duplicated.
 func TestNothingIsLostAfterCutAndKill(t *testing.T) {
-	t.Parallel()
 	history := storetest.Database(t)
 	args := []string{"--wan", "5ms", "--data", t.TempDir(), "--port", freePort(t)}
 	args = append(args, "--store", history, "--keep", "1s") // so that older pages are read from there
