@@ -23,7 +23,8 @@ func (ls *Logins) IsAdministrator(ctx context.Context, user string) (bool, error
 // a promotion that didn't know of it. A deactivation or an erasure ends the role too. From then on, nobody can register
 // the user's name.
 //
-// Granting the role ends the user's ResetByAdministrator link, whose holder would otherwise get the role.
+// Granting the role ends the user's ResetByAdministrator link, whose holder would otherwise get the role. It also ends
+// the setup links, which would otherwise work again once the last administrator is gone.
 func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministrator bool) error {
 	if err := ls.accounts.decideRole(ctx, user, isAdministrator); err != nil {
 		return err
@@ -34,8 +35,14 @@ func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministr
 	if isAdministrator {
 		c.Remove = []string{ResetByAdministrator.field()}
 	}
-	_, err := ls.changeIn(ctx, ls.name, c)
-	return err
+	if _, err := ls.changeIn(ctx, ls.name, c); err != nil {
+		return err
+	}
+
+	if isAdministrator {
+		ls.endSetupLinks(ctx)
+	}
+	return nil
 }
 
 // Administrators returns the names of all administrators, sorted.

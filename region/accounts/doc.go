@@ -20,6 +20,7 @@
 //   - A built-in account never gets a name that a user of a linked region has, ignoring case. Afterward, no token and
 //     no single sign-on gets that name.
 //   - Only a user's home region changes their credentials, and only the region that has issued a link redeems it.
+//   - An administrator's link ends when they lose the role or are signed out everywhere.
 //
 // # Registration
 //

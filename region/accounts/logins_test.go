@@ -276,3 +276,14 @@ func TestOnlyTheSameAuthorsRepeatedGrantStoresNoDecision(t *testing.T) {
 	requireDecisions(6, "after another decision", setRole(ben, true))
 	requireDecisions(8, "a restriction", setRole(ben, false))
 }
+
+func TestSetupLinkStaysEndedAfterTheLastAdministratorIsGone(t *testing.T) {
+	t.Parallel()
+	r, ctx := newWithAnn(t), t.Context()
+	link, err := r.Logins.CreateSetupLink(ctx, "node-1")
+	require.NoError(t, err)
+
+	require.NoError(t, r.Logins.SetAdministrator(ctx, "ann", true))
+	require.NoError(t, r.Logins.SetAdministrator(ctx, "ann", false))
+	require.ErrorIs(t, r.Logins.CheckSetupLink(ctx, link.Secret), accounts.ErrLinkInvalid)
+}

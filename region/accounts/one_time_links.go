@@ -91,6 +91,13 @@ func (ls *Logins) CreateLink(ctx context.Context, user string, p Purpose, email 
 
 	link, f := newLink(region, user, p, email)
 	f.Id = replacedBy(state.LoginField(l.record, p.field()))
+	if c.GetAdministrator() != "" {
+		f.Warrant = &logpb.Warrant{}
+		if f.Warrant.Generation, err = ls.shards.Generation(ctx, c.GetAdministrator()); err != nil {
+			return Link{}, err
+		}
+	}
+
 	c.Set = []*logpb.LoginField{f}
 	if _, err := ls.changeIn(ctx, region, c); err != nil {
 		return Link{}, err
@@ -135,7 +142,7 @@ func (ls *Logins) open(ctx context.Context, secret string) (openLink, error) {
 			continue
 		}
 		if isSameSecret(f.GetData(), HashSecret(secret)) {
-			return openLink{region: region, record: record, field: f}, nil
+			return openLink{region: region, record: record, field: f}, ls.checkWarrant(ctx, f.GetWarrant())
 		}
 		for replaced := range slices.Chunk(f.GetId(), sha256.Size) {
 			if isSameSecret(replaced, HashSecret(secret)) {
@@ -147,15 +154,42 @@ func (ls *Logins) open(ctx context.Context, secret string) (openLink, error) {
 	return openLink{}, ErrLinkInvalid
 }
 
-// redeem applies a change in the region that has issued a link, provided that the link is still open.
+// checkWarrant returns ErrLinkInvalid if a link has ended with the authority of the administrator who created it. w is
+// nil for other links.
+func (ls *Logins) checkWarrant(ctx context.Context, w *logpb.Warrant) error {
+	if w == nil {
+		return nil
+	}
+
+	administrator := w.GetBasis().GetUser()
+	account, err := ls.shards.OfUser(administrator).Account(ctx, administrator)
+	if err != nil {
+		return err
+	}
+	generation, err := ls.shards.Generation(ctx, administrator)
+	if err != nil {
+		return err
+	}
+
+	if state.HasLinkEnded(w, account, generation) {
+		return ErrLinkInvalid
+	}
+	return nil
+}
+
+// redeem applies a change in the region that has issued a link, provided that the link is still open. An
+// administrator's link acts in their name, so that region checks their role too.
 func (ls *Logins) redeem(ctx context.Context, o openLink, c *logpb.LoginChange) (*logpb.Login, error) {
 	c.User = o.record.GetUser()
 	c.Claim = o.record.GetClaim()
 	c.Expect = expect(o.record, o.field.GetName())
 	c.AtHome = state.IsClaimed(o.record)
+	c.Administrator = o.field.GetWarrant().GetBasis().GetUser()
 
 	record, err := ls.changeIn(ctx, o.region, c)
-	if errors.Is(err, ErrStale) || errors.Is(err, ErrReadOnly) {
+	var refusal *state.Refusal
+	hasLostRole := errors.As(err, &refusal) && refusal.Code == state.Forbidden
+	if hasLostRole || errors.Is(err, ErrStale) || errors.Is(err, ErrReadOnly) {
 		return nil, ErrLinkInvalid
 	}
 	return record, err

@@ -110,6 +110,7 @@ func TestResetLinksOfAWithdrawnAdministratorAreVoid(t *testing.T) {
 		var intruder accounts.Device
 		w.whileCutOff(func() {
 			withdraw()
+			reset(known, "taken")
 			unused = aa.resetLink("ann", "ada")
 			require.NoError(t, aa.Logins.SetPassword(ctx, reset(aa.resetLink("ann", "amy"), "taken"), "again", ""))
 			var err error
@@ -120,12 +121,12 @@ func TestResetLinksOfAWithdrawnAdministratorAreVoid(t *testing.T) {
 		_, err := aa.Logins.CheckLink(ctx, unused)
 		require.ErrorIs(t, err, accounts.ErrLinkInvalid)
 		for _, s := range w.sites {
+			require.Empty(t, s.login("abe").PasswordHash, "the link is older than the partition, but its use is not")
 			require.Empty(t, s.login("amy").PasswordHash)
 			require.True(t, s.isRevoked("amy", intruder))
 			require.Equal(t, "old", s.login("ada").PasswordHash)
 			require.Equal(t, "kept", s.login("art").PasswordHash)
 		}
-		require.Equal(t, "new", reset(known, "new").PasswordHash)
 		require.Equal(t, "new", reset(aa.resetLink("", "amy"), "new").PasswordHash)
 	})
 }

@@ -154,6 +154,7 @@ type LoginField struct {
 	Rows          []*Pos   `protobuf:"bytes,2450,rep,name=rows,proto3" json:"rows,omitempty"`                    // of a sign-out of all devices: as in Revocation; set by the state
 	Warrant       *Warrant `protobuf:"bytes,2451,opt,name=warrant,proto3" json:"warrant,omitempty"`              // of an administrator's link, and of the reset for which it was used
 	Deactivations uint32   `protobuf:"varint,2452,opt,name=deactivations,proto3" json:"deactivations,omitempty"` // of a link: how many of the user's its region knew; set by the state
+	Use           *Warrant `protobuf:"bytes,2453,opt,name=use,proto3" json:"use,omitempty"`                      // of a reset: for the use of its link; set by the state, from version 11 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -298,6 +299,13 @@ func (x *LoginField) GetDeactivations() uint32 {
 		return x.Deactivations
 	}
 	return 0
+}
+
+func (x *LoginField) GetUse() *Warrant {
+	if x != nil {
+		return x.Use
+	}
+	return nil
 }
 
 // LoginChange changes a Login atomically.
@@ -824,7 +832,7 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x06erased\x18\x06 \x01(\x03R\x06erased\x121\n" +
 	"\x06fields\x18\a \x03(\v2\x19.parley.log.v1.LoginFieldR\x06fields\x12 \n" +
 	"\vdeactivated\x18\b \x01(\bR\vdeactivated\x12\x12\n" +
-	"\x04home\x18\t \x01(\tR\x04home\"\xe1\x03\n" +
+	"\x04home\x18\t \x01(\tR\x04home\"\x8c\x04\n" +
 	"\n" +
 	"LoginField\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x14\n" +
@@ -845,7 +853,8 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\tsign_outs\x18\xaf\x12 \x01(\x03H\x00R\bsignOuts\x88\x01\x01\x12'\n" +
 	"\x04rows\x18\x92\x13 \x03(\v2\x12.parley.log.v1.PosR\x04rows\x121\n" +
 	"\awarrant\x18\x93\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12%\n" +
-	"\rdeactivations\x18\x94\x13 \x01(\rR\rdeactivationsB\f\n" +
+	"\rdeactivations\x18\x94\x13 \x01(\rR\rdeactivations\x12)\n" +
+	"\x03use\x18\x95\x13 \x01(\v2\x16.parley.log.v1.WarrantR\x03useB\f\n" +
 	"\n" +
 	"_sign_outs\"\xfc\x02\n" +
 	"\vLoginChange\x12\x12\n" +
@@ -923,21 +932,22 @@ var file_region_commitlog_logpb_login_proto_depIdxs = []int32{
 	1,  // 0: parley.log.v1.Login.fields:type_name -> parley.log.v1.LoginField
 	8,  // 1: parley.log.v1.LoginField.rows:type_name -> parley.log.v1.Pos
 	9,  // 2: parley.log.v1.LoginField.warrant:type_name -> parley.log.v1.Warrant
-	1,  // 3: parley.log.v1.LoginChange.expect:type_name -> parley.log.v1.LoginField
-	1,  // 4: parley.log.v1.LoginChange.set:type_name -> parley.log.v1.LoginField
-	0,  // 5: parley.log.v1.Logins.logins:type_name -> parley.log.v1.Login
-	3,  // 6: parley.log.v1.Logins.reservations:type_name -> parley.log.v1.Reservation
-	2,  // 7: parley.log.v1.LoginRequest.change:type_name -> parley.log.v1.LoginChange
-	3,  // 8: parley.log.v1.LoginRequest.reserve:type_name -> parley.log.v1.Reservation
-	3,  // 9: parley.log.v1.LoginRequest.release:type_name -> parley.log.v1.Reservation
-	0,  // 10: parley.log.v1.LoginRequest.claim:type_name -> parley.log.v1.Login
-	3,  // 11: parley.log.v1.LoginRequest.settle:type_name -> parley.log.v1.Reservation
-	0,  // 12: parley.log.v1.LoginReply.login:type_name -> parley.log.v1.Login
-	13, // [13:13] is the sub-list for method output_type
-	13, // [13:13] is the sub-list for method input_type
-	13, // [13:13] is the sub-list for extension type_name
-	13, // [13:13] is the sub-list for extension extendee
-	0,  // [0:13] is the sub-list for field type_name
+	9,  // 3: parley.log.v1.LoginField.use:type_name -> parley.log.v1.Warrant
+	1,  // 4: parley.log.v1.LoginChange.expect:type_name -> parley.log.v1.LoginField
+	1,  // 5: parley.log.v1.LoginChange.set:type_name -> parley.log.v1.LoginField
+	0,  // 6: parley.log.v1.Logins.logins:type_name -> parley.log.v1.Login
+	3,  // 7: parley.log.v1.Logins.reservations:type_name -> parley.log.v1.Reservation
+	2,  // 8: parley.log.v1.LoginRequest.change:type_name -> parley.log.v1.LoginChange
+	3,  // 9: parley.log.v1.LoginRequest.reserve:type_name -> parley.log.v1.Reservation
+	3,  // 10: parley.log.v1.LoginRequest.release:type_name -> parley.log.v1.Reservation
+	0,  // 11: parley.log.v1.LoginRequest.claim:type_name -> parley.log.v1.Login
+	3,  // 12: parley.log.v1.LoginRequest.settle:type_name -> parley.log.v1.Reservation
+	0,  // 13: parley.log.v1.LoginReply.login:type_name -> parley.log.v1.Login
+	14, // [14:14] is the sub-list for method output_type
+	14, // [14:14] is the sub-list for method input_type
+	14, // [14:14] is the sub-list for extension type_name
+	14, // [14:14] is the sub-list for extension extendee
+	0,  // [0:14] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_login_proto_init() }

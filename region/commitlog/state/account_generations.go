@@ -19,6 +19,7 @@ import (
 //   - Bots are suspended, and the digest address and push subscriptions removed. They are in the user's shard, which
 //     judges them when it receives either these records or the login.
 //   - Invitations are in the shards of their rooms, so package invitations judges them when they are used.
+//   - An administrator's links are in other users' logins, and are judged likewise: see account_reset_links.go.
 //
 // A generation follows from what a region has seen, not from its clock. So access that is set up in a partitioned
 // region ends too.

@@ -189,7 +189,7 @@ func (t *txn) writeLoginChange(l *logpb.Login, c *logpb.LoginChange) (Result, er
 
 	stamp := max(t.now, LatestLoginStamp(l)+1, account.GetDeactivated()+1)
 	applyLoginChange(l, c, stamp)
-	trackLinks(l, stamp, account, warrant)
+	t.trackLinks(l, stamp, account, warrant)
 	if result, err := t.trackDevices(l, c, stamp); err != nil || result.Refusal != nil {
 		return result, err
 	}

@@ -107,17 +107,6 @@ func LatestLoginStamp(l *logpb.Login) int64 {
 	return latest
 }
 
-// trackLinks completes a change that was applied to l with a stamp. It records the warrant and the number of
-// deactivations in each one-time link that the change has added.
-func trackLinks(l *logpb.Login, stamp int64, account *logpb.Account, w *logpb.Warrant) {
-	for _, f := range LoginFields(l, FieldLink) {
-		if f.GetStamp() == stamp {
-			f.Deactivations = countDeactivations(account)
-			f.Warrant = w
-		}
-	}
-}
-
 // deviceGeneration returns the generation that the devices of a login must have.
 func deviceGeneration(l *logpb.Login) int64 {
 	return max(l.GetErased(), LoginField(l, fieldSignOut).GetStamp())

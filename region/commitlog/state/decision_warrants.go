@@ -104,7 +104,7 @@ func (t *txn) judgeWarrantsOf(user string) error {
 // and the earlier credentials are gone. The login is then erased, so that the user needs another link.
 func (t *txn) endVoidLinks(l *logpb.Login) error {
 	for i, f := range l.GetFields() {
-		switch isVoid, err := t.hasLostAdministrator(f.GetWarrant(), loginKey(l.GetUser())); {
+		switch isVoid, err := t.hasLostAdministrator(t.warrantToJudge(f), loginKey(l.GetUser())); {
 		case err != nil:
 			return err
 		case !isVoid || f.GetStamp() <= l.GetErased():

@@ -321,3 +321,10 @@ const (
 	// versionTopicAuthors is the first version that records who has set a topic, and can erase one whose event is lost.
 	versionTopicAuthors = 10
 )
+
+// Version 11 is not released yet.
+const (
+	// versionResetLinks is the first version in which an administrator's link records their generation, and in which
+	// its use needs their role too: see account_reset_links.go.
+	versionResetLinks = 11
+)
