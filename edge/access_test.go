@@ -42,7 +42,7 @@ func (n *node) signedIn(name string) *apiUser {
 // deactivate deactivates a user as of two seconds ago, so that a test need not wait for new tokens to be valid.
 func (n *node) deactivate(user string) {
 	n.t.Helper()
-	require.NoError(n.t, n.server.region.Accounts.Deactivate(n.t.Context(), user, time.Now().Add(-2*time.Second), time.Time{}))
+	require.NoError(n.t, n.server.region.Accounts.Deactivate(n.t.Context(), user, time.Now().Add(-2*time.Second)))
 }
 
 func (n *node) reactivate(user string) {

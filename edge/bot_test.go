@@ -73,7 +73,7 @@ func TestRemovedOrRevokedBotHasNoAccess(t *testing.T) {
 	}
 	for _, end := range []func(){
 		func() { ann.must("DELETE", "/v1/bots/deploys", "") },
-		func() { n.revoke(&logpb.Revocation{User: "ann:deploys", Upto: time.Now().Unix() + 1, Expires: 1}) },
+		func() { n.revoke(&logpb.Revocation{User: "ann:deploys", Upto: time.Now().Unix() + 1}) },
 	} {
 		deploys := ann.bot(`{"name":"deploys","convs":["` + id + `"]}`)
 		require.Len(t, find(), 1)

@@ -112,7 +112,7 @@ func TestOnlyTwoPeopleWhoMayWriteToEachOtherCanCall(t *testing.T) {
 	answer[*wire.OK](bob, 63)
 	ann.reportCall(wire.ReportCall{Conv: conv, Call: "c", State: wire.CallStarted})
 
-	require.NoError(t, n.server.region.Accounts.Deactivate(t.Context(), "bob", time.Now(), time.Time{}))
+	require.NoError(t, n.server.region.Accounts.Deactivate(t.Context(), "bob", time.Now()))
 	ann.refusesCalls(conv, wire.CodeForbidden, "deactivated")
 }
 

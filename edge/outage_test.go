@@ -237,7 +237,7 @@ func TestAccessEndsWhileTheUsersShardIsLost(t *testing.T) {
 			return r.Accounts.Revoke(ctx, &logpb.Revocation{TokenId: tokenID})
 		},
 		"deactivation": func(ctx context.Context, r *region.Region) error {
-			return r.Accounts.Deactivate(ctx, user, time.Now(), time.Time{})
+			return r.Accounts.Deactivate(ctx, user, time.Now())
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -264,7 +264,7 @@ func TestAccessThatEndsElsewhereEndsDuringAnOutage(t *testing.T) {
 		o.lose()
 		signOut := &logpb.Revocation{TokenId: nameIn(1, "t")}
 		require.NoError(t, o.direct.Accounts.RevokeTokenOf(t.Context(), nameIn(1, "ben"), signOut))
-		require.NoError(t, o.direct.Accounts.Deactivate(t.Context(), ann.name, time.Now(), time.Time{}))
+		require.NoError(t, o.direct.Accounts.Deactivate(t.Context(), ann.name, time.Now()))
 		for _, p := range []*peer{ann, ben, bot} {
 			require.Equal(t, wire.CloseRevoked, p.closed())
 		}

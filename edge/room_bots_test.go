@@ -48,7 +48,7 @@ func TestMembersSeeTheBotsOfARoomAndOwnersRevokeThem(t *testing.T) {
 	ann.bot(`{"name":"revoked","convs":["` + id + `"]}`)
 	n.connect("org:person")
 	ann.must("POST", room+"/members", `{"users":["ann:any","ann:elsewhere","org:person"]}`)
-	n.revoke(&logpb.Revocation{User: "ann:revoked", Upto: time.Now().Unix() + 1, Expires: 1})
+	n.revoke(&logpb.Revocation{User: "ann:revoked", Upto: time.Now().Unix() + 1})
 
 	bots, _ := cat.roomBots(room)
 	for _, bot := range bots {

@@ -181,10 +181,6 @@ func (s *Server) SetRules(r Rules) {
 // SendHook returns the hook of the current rules, or nil.
 func (s *Server) SendHook() *SendHook { return s.rules.Load().SendHook }
 
-// LastTokenExpiry returns a time at which all tokens that were issued until now have expired. It returns zero if the
-// configuration does not limit how long tokens are valid.
-func (s *Server) LastTokenExpiry() time.Time { return s.rules.Load().Verifier.LastExpiry() }
-
 // tokenTime returns the time by which tokens expire. now is the time of the node's clock.
 func (s *Server) tokenTime(now time.Time) time.Time {
 	if s.cfg.TokenClock != nil {

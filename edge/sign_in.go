@@ -109,11 +109,7 @@ func (n signInNode) RevokeUser(ctx context.Context, user string) error {
 	now := n.tokenTime(time.Now())
 	upto := now.Truncate(time.Second)
 	secondEnds := time.After(upto.Add(time.Second).Sub(now)) // tokens issued in this second are revoked too
-	x := &logpb.Revocation{User: user, Upto: upto.Unix()}
-	if last := n.LastTokenExpiry(); !last.IsZero() {
-		x.Expires = last.UnixMilli()
-	}
-	err := n.region.Accounts.Revoke(ctx, x)
+	err := n.region.Accounts.Revoke(ctx, &logpb.Revocation{User: user, Upto: upto.Unix()})
 	if err != nil && !errors.Is(err, accounts.ErrPending) {
 		return err
 	}

@@ -14,10 +14,8 @@ import (
 
 // Deactivate locks a user out of all regions until Reactivate. It ends the user's sessions, tokens, bots, pushes,
 // digests and invitations for good, and hands over the rooms that the user owns. Any region can do this, and the others
-// follow when they read its log. After an error it must be called again.
-//
-// now is the region's time. tokensExpire is when all tokens issued until now have expired, or zero if some never do.
-func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpire time.Time) error {
+// follow when they read its log. After an error it must be called again. now is the region's time.
+func (a *Accounts) Deactivate(ctx context.Context, user string, now time.Time) error {
 	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if errors.Is(err, shard.ErrLost) { // nobody can sign in as the user, and any other shard ends their sessions
 		_ = a.copyAccount(ctx, user, &logpb.Account{User: user, Deactivated: now.UnixMilli()}) // fails anyway
@@ -42,9 +40,6 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now, tokensExpir
 
 	// The revocations keep the tokens invalid after a reactivation.
 	revocations := []*logpb.Revocation{{User: user, Upto: now.Unix()}}
-	if !tokensExpire.IsZero() && !state.MayBeBot(user) { // as in Revoke
-		revocations[0].Expires = tokensExpire.UnixMilli()
-	}
 	bots, err := a.Bots(ctx, user)
 	for _, b := range bots {
 		if b.GetCreated() > 0 { // otherwise its creator has removed the bot, which revoked its token

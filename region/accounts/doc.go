@@ -73,6 +73,9 @@
 // shard is lost. That makes it safe to keep existing sessions open during such an outage. A new sign-in reads the
 // user's shard, and fails without it.
 //
+// A revocation expires only if it is for one token whose expiry is known. The limit on the life of tokens says nothing
+// about the others, because an operator can raise it.
+//
 // # Conflicting bindings
 //
 // Every region stores all bindings. If two regions have bound one account differently, an operator's latest change

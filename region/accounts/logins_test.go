@@ -225,7 +225,7 @@ func TestDeactivationEndsGrantsAndErasureEndsCredentials(t *testing.T) {
 	link := r.link(accounts.ResetByAdministrator, "")
 	r.signIn(nil)
 	slowClock := time.Now().Add(-time.Minute) // the grants have later stamps
-	require.NoError(t, r.Accounts.Deactivate(ctx, "ann", slowClock, time.Time{}))
+	require.NoError(t, r.Accounts.Deactivate(ctx, "ann", slowClock))
 	_, err := r.Logins.AddDevice(ctx, r.ann(), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
 	require.ErrorIs(t, err, accounts.ErrDeactivated)
 	_, err = r.Accounts.Reactivate(ctx, "ann", time.Now())

@@ -30,10 +30,6 @@ func pending(copyErr error) error {
 // has lost that shard. If this region has lost that shard, the sessions end and Revoke fails. If it has lost another
 // shard, the error for a user's tokens is ErrPending.
 func (a *Accounts) Revoke(ctx context.Context, x *logpb.Revocation) error {
-	if state.MayBeBot(x.GetUser()) {
-		x.Expires = 0 // the tokens of bots do not expire, and a person loses nothing by a record that stays
-	}
-
 	err := revokeIn(ctx, a.revocationShard(x), x)
 	if err != nil && !errors.Is(err, shard.ErrLost) {
 		return err

@@ -103,7 +103,7 @@ func testRecordsReturn(t *testing.T, url string) {
 	binding := &logpb.Binding{User: "ben", Issuer: "https://id.example.net", Subject: make([]byte, 32)}
 	us.run("ben", &logpb.Command{SetBinding: binding})
 	require.NoError(t, us.Accounts.Revoke(ctx, &logpb.Revocation{TokenId: "stolen"}))
-	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", now, time.Time{}))
+	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", now))
 	require.NoError(t, us.Directory.SetProfile(ctx, &logpb.Profile{User: "ann", Name: "Ann", Words: []string{"ann"}, Picture: []byte("picture")}))
 	require.NoError(t, us.Accounts.ChangeNotifications(ctx, &logpb.NotificationChange{
 		User: "ann", Level: state.NotifyNone,
@@ -171,7 +171,7 @@ func TestBlockIsRestoredToAConversationThatWasCreatedMeanwhile(t *testing.T) {
 	us := newTestRegion(t, "us-east", url)
 	st := us.open()
 	dm := us.block("ben", state.BlockUser)
-	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now(), time.Time{})) // so that each shard has something to restore
+	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now())) // so that each shard has something to restore
 	us.written(st)
 	require.NoError(t, st.Close())
 	us.restartEmpty()

@@ -107,7 +107,7 @@ func TestDamagedRowsHoldUpNothingElse(t *testing.T) {
 	us.say(room, "ann", "damaged")
 	us.ban(room, "ann", "ben")
 	require.NoError(t, us.Directory.SetProfile(t.Context(), &logpb.Profile{User: "eve", Name: "Evelyn"}))
-	require.NoError(t, us.Accounts.Deactivate(t.Context(), "dan", time.Now(), time.Time{}))
+	require.NoError(t, us.Accounts.Deactivate(t.Context(), "dan", time.Now()))
 	us.flush()
 	want := us.eventTexts(room)
 	rows(t, url, `UPDATE events SET members = '"junk"' WHERE text = 'damaged' RETURNING ''`)
@@ -145,7 +145,7 @@ func TestPasswordsAndDeactivationsDoNotWaitForConversations(t *testing.T) {
 	us.do(room, &logpb.Command{ChangeRoom: &logpb.ConversationChange{
 		Conv: room[:], By: "dan", Kind: event.KindRole, Members: []*logpb.Member{{User: "ben", Role: event.RoleOwner}},
 	}})
-	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now(), time.Time{}))
+	require.NoError(t, us.Accounts.Deactivate(ctx, "dan", time.Now()))
 	us.flush()
 	want := us.eventTexts(room)
 

@@ -111,7 +111,7 @@ func TestDeactivationEndsSignInsAndInvitations(t *testing.T) {
 	s := newSite(t)
 	alice := s.founder()
 	_, link := alice.invite(1)
-	require.NoError(t, s.region.Accounts.Deactivate(t.Context(), "alice", time.Now(), time.Time{}))
+	require.NoError(t, s.region.Accounts.Deactivate(t.Context(), "alice", time.Now()))
 	assert.False(t, alice.isSignedIn())
 	s.browser().signIn("alice", otherPassword).want(http.StatusUnauthorized) // strangers learn nothing
 	assert.Contains(t, s.browser().signIn("alice", password).want(http.StatusForbidden)["detail"], "deactivated")

@@ -76,8 +76,6 @@ func (b *Backend) Start() {
 type SignIn interface {
 	importer.SignIn
 
-	// LastTokenExpiry returns when all tokens issued so far will have expired, or the zero time if that is unknown.
-	LastTokenExpiry() time.Time
 	// SetupLink returns a one-time link that creates the first administrator, or "" if there is one.
 	SetupLink(ctx context.Context) (url string, err error)
 	// ResetLink returns a one-time link with which a user replaces their password and passkeys.

@@ -41,7 +41,7 @@ func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
-	return explainIncomplete(b.Region.Accounts.Deactivate(ctx, user, b.Cluster.Time(), b.SignIn.LastTokenExpiry()))
+	return explainIncomplete(b.Region.Accounts.Deactivate(ctx, user, b.Cluster.Time()))
 }
 
 // Reactivate lets a deactivated user sign in again.

@@ -55,10 +55,6 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 	}
 
 	revocation := &logpb.Revocation{TokenId: req.TokenID}
-	if expiry := b.SignIn.LastTokenExpiry(); !expiry.IsZero() {
-		revocation.Expires = expiry.UnixMilli()
-	}
-
 	var nextSecond time.Time
 	if req.TokenID != "" {
 		if err := state.CheckTokenID(req.TokenID); err != nil {

@@ -26,7 +26,7 @@ func TestWorkStandsWhenItsAuthorIsDeactivatedSoonAfterward(t *testing.T) {
 			time.Sleep(time.Until(phase)) // virtual time
 			require.NoError(t, owner.Add(w.ctx, rooms[i], "a9"))
 			time.Sleep(400 * time.Millisecond) // virtual time
-			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, name, time.Now(), time.Time{}))
+			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, name, time.Now()))
 		}
 		w.WaitLinked()
 		for i, room := range rooms {

@@ -125,7 +125,7 @@ func TestARecoveredRegionVoidsWhatAUserDidAfterTheCut(t *testing.T) {
 						return err == nil && p.GetOrigin() != ""
 					})
 				}
-				require.NoError(t, aa.Accounts.Deactivate(w.ctx, "bmal", time.Now(), time.Time{}))
+				require.NoError(t, aa.Accounts.Deactivate(w.ctx, "bmal", time.Now()))
 				publish(after)
 				require.NoError(t, mal.DeleteRoom(w.ctx, deleted.id))
 

@@ -73,7 +73,7 @@ func (w *world) whileCutOff(do func()) {
 func withAdministrator(t *testing.T, test func(t *testing.T, w *world, withdraw func())) {
 	for name, withdraw := range map[string]func(*world) error{
 		"demoted":     func(w *world) error { return w.bb.Logins.SetAdministrator(w.ctx, "ann", false) },
-		"deactivated": func(w *world) error { return w.bb.Accounts.Deactivate(w.ctx, "ann", time.Now(), time.Time{}) },
+		"deactivated": func(w *world) error { return w.bb.Accounts.Deactivate(w.ctx, "ann", time.Now()) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			run(t, twoRegions, func(t *testing.T, w *world) {
@@ -168,7 +168,7 @@ func TestReactivationRevivesNoLinkFromBehindAPartition(t *testing.T) {
 		w.aa.signUp("ann", proceed)
 		var secret string
 		w.whileCutOff(func() {
-			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, "ann", time.Now(), time.Time{}))
+			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, "ann", time.Now()))
 			time.Sleep(time.Second) // virtual time
 			secret = w.aa.resetLink("", "ann")
 		})
@@ -389,7 +389,7 @@ func TestUndoGivesADeletedBotNoRoom(t *testing.T) {
 		aa.postJSON(token, "/v1/bots", object{"name": "free"})
 		require.NoError(t, aa.user("ann").Add(w.ctx, tea.id, "ann:free"))
 		w.whileCutOff(func() {
-			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, "amy", time.Now(), time.Time{}))
+			require.NoError(t, w.bb.Accounts.Deactivate(w.ctx, "amy", time.Now()))
 			for _, name := range []string{"scoped", "free"} {
 				require.NoError(t, aa.user("amy").Remove(w.ctx, tea.id, "ann:"+name))
 				require.Less(t, aa.statusOf(token, http.MethodDelete, "/v1/bots/"+name), 300)
