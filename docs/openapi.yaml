@@ -1170,7 +1170,7 @@ paths:
                 passkey: { $ref: '#/components/schemas/passkeyResponse' }
       responses:
         '200':
-          description: A proof for this session that is valid for 10 minutes
+          description: A proof for this session. It is valid for 10 minutes, unless you remove its passkey
           content:
             application/json:
               schema:
@@ -1184,6 +1184,9 @@ paths:
     put:
       operationId: setPassword
       summary: Set your password
+      description: >-
+        Ends all of your sessions, including this one and any copy of it. A browser gets a new session cookie.
+        Other clients ask for a new token with `token`, or sign in again.
       tags: [accounts]
       parameters:
         - { $ref: '#/components/parameters/proof' }
@@ -1196,9 +1199,35 @@ paths:
               required: [password]
               properties:
                 password: { $ref: '#/components/schemas/newPassword' }
+                token: { type: boolean, description: Return the token of a new session }
       responses:
-        '202': { $ref: '#/components/responses/pending' }
-        '204': { description: The password is set and your other devices are signed out }
+        '200': { $ref: '#/components/responses/replacedSession' }
+        '202': { $ref: '#/components/responses/replacedSession' }
+        '204': { description: The password is set and your earlier sessions have ended }
+        default: { $ref: '#/components/responses/problem' }
+  /v1/account/secure:
+    post:
+      operationId: secureAccount
+      summary: Secure your account after a theft
+      description: >-
+        Does what setting your password does. It also removes your email address, and all passkeys but the one behind
+        the proof. The password must differ from the current one. After a proof with a passkey, omit it to have none.
+      tags: [accounts]
+      parameters:
+        - { $ref: '#/components/parameters/proof' }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                password: { $ref: '#/components/schemas/newPassword' }
+                token: { type: boolean, description: Return the token of a new session }
+      responses:
+        '200': { $ref: '#/components/responses/replacedSession' }
+        '202': { $ref: '#/components/responses/replacedSession' }
+        '204': { description: The account is secured and your earlier sessions have ended }
         default: { $ref: '#/components/responses/problem' }
   /v1/account/email:
     put:
@@ -2102,6 +2131,16 @@ components:
             required: [pending]
             properties:
               pending: { type: boolean }
+    replacedSession:
+      description: The change is made and your earlier sessions have ended. If no new one could be started, sign in again
+      content:
+        application/json:
+          schema:
+            type: object
+            properties:
+              token: { type: string }
+              expires: { type: string, format: date-time }
+              pending: { type: boolean, description: 'Comes with status 202. A shard is unavailable, so earlier sessions behind a partition may stay open until it heals' }
     archive:
       description: A ZIP file, whose `manifest.json` lists what was left out or is missing. An error after it has begun aborts the connection
       content: { application/zip: { schema: { type: string, contentMediaType: application/zip } } }

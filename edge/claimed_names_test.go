@@ -37,7 +37,7 @@ func TestClaimedNameAcceptsOnlyTheTokensOfItsDevices(t *testing.T) {
 	require.NoError(t, err)
 	ann := n.signIn(issued(t, "ann", device.ID, time.Now()))
 	next[*wire.Welcome](ann)
-	require.NoError(t, logins.SetPassword(t.Context(), l, "new", ""))
+	require.NoError(t, logins.SetPassword(t.Context(), l, "new"))
 	require.Equal(t, wire.CloseRevoked, ann.closed())
 	require.Equal(t, wire.CodeUnauthenticated, refusal("ann", device.ID).Code)
 

@@ -60,6 +60,14 @@ func passkeysOf(record *logpb.Login) (all []Passkey) {
 	return all
 }
 
+// FindPasskey returns the passkey with an ID, or nil.
+func (l *Login) FindPasskey(id []byte) *Passkey {
+	if i := slices.IndexFunc(l.Passkeys, func(p Passkey) bool { return slices.Equal(p.ID, id) }); i >= 0 {
+		return &l.Passkeys[i]
+	}
+	return nil
+}
+
 func passwordField(hash string) *logpb.LoginField {
 	return &logpb.LoginField{Name: state.FieldPassword, Data: []byte(hash), Removed: hash == ""}
 }
@@ -87,24 +95,48 @@ func (ls *Logins) changeAtHome(ctx context.Context, l *Login, c *logpb.LoginChan
 }
 
 // SetPassword sets the hash of a user's password, or removes it if hash is "". It ends the user's links, and signs out
-// all devices but one, including those that an unreachable standby signs in with the old password. It may return
-// ErrPending.
-func (ls *Logins) SetPassword(ctx context.Context, l *Login, hash, keepDeviceID string) error {
+// all devices, including those that an unreachable standby signs in with the old password. The caller's own device is
+// no exception, because its token may have been copied. It may return ErrPending.
+func (ls *Logins) SetPassword(ctx context.Context, l *Login, hash string) error {
 	if hash == "" && len(l.Passkeys) == 0 {
 		return ErrLastCredential
 	}
 
 	err := ls.changeAtHome(ctx, l, &logpb.LoginChange{
-		Set:         []*logpb.LoginField{passwordField(hash)},
-		Remove:      []string{state.FieldLink},
-		SignsOut:    true,
-		KeepsDevice: keepDeviceID,
+		Set:      []*logpb.LoginField{passwordField(hash)},
+		Remove:   []string{state.FieldLink},
+		SignsOut: true,
 	})
 	if err != nil {
 		return err
 	}
 
-	return ls.copySignOuts(ctx, l.Devices, keepDeviceID)
+	return ls.copySignOuts(ctx, l.Devices)
+}
+
+// Secure is SetPassword after a theft. It also removes the e-mail address, and all passkeys but the one with which the
+// user has proved who they are. That is nil if they have used their password.
+//
+// It returns ErrStale only if that credential has changed, so an intruder can't hold it up by changing the others.
+func (ls *Logins) Secure(ctx context.Context, l *Login, hash string, proved *Passkey) error {
+	c := &logpb.LoginChange{
+		Expect:   expect(l.record, state.FieldPassword),
+		Remove:   []string{state.FieldLink, state.FieldPasskey, state.FieldEmail},
+		Set:      []*logpb.LoginField{passwordField(hash)},
+		SignsOut: true,
+		AtHome:   true,
+	}
+	if proved != nil {
+		c.Expect = expect(l.record, passkeyFieldName(proved.ID))
+		c.Set = append(c.Set, passkeyField(*proved, proved.Created))
+	} else if hash == "" {
+		return ErrLastCredential
+	}
+
+	if _, err := ls.change(ctx, l, c); err != nil {
+		return err
+	}
+	return ls.copySignOuts(ctx, l.Devices)
 }
 
 // AddPasskey adds a passkey to an account.
@@ -117,11 +149,11 @@ func (ls *Logins) AddPasskey(ctx context.Context, l *Login, p Passkey) error {
 
 // RenamePasskey changes the name of a passkey.
 func (ls *Logins) RenamePasskey(ctx context.Context, l *Login, id []byte, name string) error {
-	i := slices.IndexFunc(l.Passkeys, func(p Passkey) bool { return slices.Equal(p.ID, id) })
-	if i < 0 {
+	p := l.FindPasskey(id)
+	if p == nil {
 		return ErrNotFound
 	}
-	f := passkeyField(l.Passkeys[i], l.Passkeys[i].Created)
+	f := passkeyField(*p, p.Created)
 	f.Label = name
 	return ls.changeAtHome(ctx, l, &logpb.LoginChange{Set: []*logpb.LoginField{f}})
 }

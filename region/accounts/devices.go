@@ -61,7 +61,8 @@ func devicesOf(record *logpb.Login) (all []Device) {
 	return all
 }
 
-func (l *Login) findDevice(id string) (Device, bool) {
+// FindDevice returns the signed-in device with an ID.
+func (l *Login) FindDevice(id string) (Device, bool) {
 	if i := slices.IndexFunc(l.Devices, func(d Device) bool { return d.ID == id }); i >= 0 {
 		return l.Devices[i], true
 	}
@@ -110,7 +111,7 @@ func (ls *Logins) AddDevice(ctx context.Context, l *Login, s SignIn) (Device, er
 		if err != nil {
 			return Device{}, err
 		}
-		if d, ok := changed.findDevice(id); ok {
+		if d, ok := changed.FindDevice(id); ok {
 			return d, nil
 		}
 
@@ -128,12 +129,12 @@ func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	if err != nil {
 		return err
 	}
-	if _, ok := l.findDevice(deviceID); !ok {
+	if _, ok := l.FindDevice(deviceID); !ok {
 		if l, err = ls.Latest(ctx, user); err != nil {
 			return err
 		}
 	}
-	d, ok := l.findDevice(deviceID)
+	d, ok := l.FindDevice(deviceID)
 	if !ok {
 		return ErrNotFound
 	}
@@ -151,14 +152,12 @@ func (ls *Logins) SignOut(ctx context.Context, user, deviceID string) error {
 	return err
 }
 
-// copySignOuts follows a change that has signed out all devices but one, in the user's shard only. It writes their
-// revocations to the other shards, as Accounts.Revoke does. Its only error is ErrPending.
-func (ls *Logins) copySignOuts(ctx context.Context, devices []Device, keepDeviceID string) error {
+// copySignOuts follows a change that has signed out all devices, in the user's shard only. It writes their revocations
+// to the other shards, as Accounts.Revoke does. Its only error is ErrPending.
+func (ls *Logins) copySignOuts(ctx context.Context, devices []Device) error {
 	var copying errgroup.Group
 	for _, d := range devices {
-		if d.ID != keepDeviceID {
-			copying.Go(func() error { return ls.accounts.copyRevocation(ctx, d.revocation()) })
-		}
+		copying.Go(func() error { return ls.accounts.copyRevocation(ctx, d.revocation()) })
 	}
 	return pending(copying.Wait())
 }

@@ -83,12 +83,12 @@ func TestNormalizeNameRefusesNamesOfOtherKinds(t *testing.T) {
 func TestCredentialsChangeOnlyFromTheirLatestState(t *testing.T) {
 	t.Parallel()
 	r, ctx := newWithAnn(t), t.Context()
-	old, kept, other, link := r.ann(), r.signIn(nil), r.signIn(nil), r.link(accounts.ResetByAdministrator, "")
-	require.ErrorIs(t, r.Logins.SetPassword(ctx, old, "", ""), accounts.ErrLastCredential)
-	require.NoError(t, r.Logins.SetPassword(ctx, old, "new", kept.ID))
-	require.Equal(t, []accounts.Device{kept}, r.ann().Devices)
+	old, own, other, link := r.ann(), r.signIn(nil), r.signIn(nil), r.link(accounts.ResetByAdministrator, "")
+	require.ErrorIs(t, r.Logins.SetPassword(ctx, old, ""), accounts.ErrLastCredential)
+	require.NoError(t, r.Logins.SetPassword(ctx, old, "new"))
+	require.Empty(t, r.ann().Devices)
 	require.True(t, r.isRevoked(other))
-	require.False(t, r.isRevoked(kept))
+	require.True(t, r.isRevoked(own))
 	r.requireInvalid(link)
 	require.ErrorIs(t, r.Logins.SignOut(ctx, "ann", other.ID), accounts.ErrNotFound)
 
@@ -105,11 +105,23 @@ func TestCredentialsChangeOnlyFromTheirLatestState(t *testing.T) {
 	require.Equal(t, key, both.Passkeys[0])
 
 	require.NoError(t, r.Logins.RemovePasskey(ctx, both, key.ID))
-	require.ErrorIs(t, r.Logins.SetPassword(ctx, both, "", ""), accounts.ErrStale, "it would leave no credential")
-	_, err = r.Logins.AddDevice(ctx, both, accounts.SignIn{Expires: kept.Expires, Passkey: &key})
+	require.ErrorIs(t, r.Logins.SetPassword(ctx, both, ""), accounts.ErrStale, "it would leave no credential")
+	_, err = r.Logins.AddDevice(ctx, both, accounts.SignIn{Expires: own.Expires, Passkey: &key})
 	require.ErrorIs(t, err, accounts.ErrStale)
-	require.NoError(t, r.Logins.SetPassword(ctx, r.ann(), "another hash", kept.ID))
-	require.Equal(t, []accounts.Device{kept}, r.ann().Devices)
+	require.NoError(t, r.Logins.SetPassword(ctx, r.ann(), "another hash"))
+	require.Empty(t, r.ann().Devices)
+}
+
+func TestIntruderCannotHoldUpTheSecuringOfAnAccount(t *testing.T) {
+	t.Parallel()
+	r, ctx := newWithAnn(t), t.Context()
+	before := r.ann()
+	require.NoError(t, r.Logins.AddPasskey(ctx, before, accounts.Passkey{ID: []byte{1}}))
+
+	require.ErrorIs(t, r.Logins.Secure(ctx, before, "", nil), accounts.ErrLastCredential)
+	require.NoError(t, r.Logins.Secure(ctx, before, "new", nil))
+	require.Empty(t, r.ann().Passkeys)
+	require.ErrorIs(t, r.Logins.Secure(ctx, before, "stolen", nil), accounts.ErrStale)
 }
 
 func TestLinkWorksOnceAndOnlyForItsPurpose(t *testing.T) {
@@ -143,8 +155,10 @@ func TestLinkWorksOnceAndOnlyForItsPurpose(t *testing.T) {
 	racing.Wait()
 	require.EqualValues(t, 1, successes.Load())
 	require.True(t, r.isRevoked(device))
-	require.Len(t, r.ann().Passkeys, 1)
+	require.Empty(t, r.ann().Passkeys, "they may be an intruder's")
+	require.Equal(t, "Ann@example.net", r.ann().Email)
 
+	require.NoError(t, r.Logins.AddPasskey(ctx, r.ann(), accounts.Passkey{ID: []byte{2}}))
 	reset = r.link(accounts.ResetByEmail, "")
 	require.NoError(t, r.Logins.RemoveEmail(ctx, r.ann()))
 	r.requireInvalid(reset, confirm)

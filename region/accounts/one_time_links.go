@@ -211,10 +211,10 @@ func (ls *Logins) CheckLink(ctx context.Context, secret string) (Link, error) {
 	}, nil
 }
 
-// ResetPassword spends a reset or claim link. It replaces the user's password with a hash, which may be "", and adds a
-// passkey, which may be nil. It also ends their other links, and signs out all devices. An administrator's link removes
-// the former passkeys and the e-mail address too, since they may be lost, or an intruder's. It may return the account
-// with ErrPending.
+// ResetPassword spends a reset or claim link. It replaces the user's password with a hash, which may be "", and their
+// passkeys with one, which may be nil: the former ones may be lost, or an intruder's. It also ends their other links,
+// and signs out all devices. An administrator's link removes the e-mail address too, which the user hasn't proved. It
+// may return the account with ErrPending.
 func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Passkey) (*Login, error) {
 	fields, err := credentialFields(hash, p)
 	if err != nil {
@@ -226,9 +226,9 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 		return nil, cmp.Or(err, ErrLinkInvalid)
 	}
 
-	c := &logpb.LoginChange{Remove: []string{state.FieldLink}, Set: fields, SignsOut: true}
+	c := &logpb.LoginChange{Remove: []string{state.FieldLink, state.FieldPasskey}, Set: fields, SignsOut: true}
 	if o.is(ResetByAdministrator) {
-		c.Remove = append(c.Remove, state.FieldPasskey, state.FieldEmail, state.FieldReset)
+		c.Remove = append(c.Remove, state.FieldEmail, state.FieldReset)
 		if w := o.field.GetWarrant(); w != nil {
 			c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldReset, Warrant: w})
 		}
@@ -238,7 +238,7 @@ func (ls *Logins) ResetPassword(ctx context.Context, secret, hash string, p *Pas
 	if err != nil {
 		return nil, err
 	}
-	return l, ls.copySignOuts(ctx, devicesOf(o.record), "")
+	return l, ls.copySignOuts(ctx, devicesOf(o.record))
 }
 
 // ConfirmEmail spends a link that confirms an address. A reset link that was sent to the former address ends.

@@ -26,8 +26,9 @@ type call struct {
 	ctx context.Context // the request's
 	cfg *Config         // nil if built-in accounts are off
 
-	identity auth.Identity   // in a signedIn route
-	login    *accounts.Login // in a builtIn action
+	identity auth.Identity     // in a signedIn route
+	login    *accounts.Login   // in a builtIn action
+	proved   *accounts.Passkey // in a confirmed action; nil if the user has proved their password
 
 	// Set by the action.
 	status    int  // of a response with a body

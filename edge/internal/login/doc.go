@@ -10,6 +10,7 @@
 //     password is limited apart from strangers, and passkeys only by address, so guessing locks neither out.
 //   - Hashing takes at most half of the CPUs, and addresses take turns. An attempt that gets no turn doesn't count.
 //   - A session alone cannot change a password, passkey or e-mail address: that takes a recent proof of a credential.
+//   - A new password ends every session, including the one that has set it, and so any copy of that session.
 //   - A passkey needs user verification and a configured origin. Its challenge works once, in its own region.
 //   - A terminal's code works once, and only for the terminal whose link the user approved.
 //   - An invitation creates no more accounts than it has uses.

@@ -52,11 +52,15 @@ func (h *Handler) builtIn(serve action) action {
 	})
 }
 
-// confirmed guards an action as builtIn does, and also requires a proof from prove.
+// confirmed guards an action as builtIn does, and also requires a proof from prove. It sets call.proved.
 func (h *Handler) confirmed(serve action) action {
-	return h.builtIn(func(c *call) (any, error) {
-		if c.cfg.Sealer.Open(proofPurpose(c), c.r.Header.Get(proofHeader), new(bool)) != nil {
-			return nil, refuse(wire.CodeForbidden, "proof", sentence.ProofNeeded)
+	return h.builtIn(func(c *call) (_ any, err error) {
+		// The session may have ended in the user's home, with the password behind its proof.
+		if _, isSignedIn := c.login.FindDevice(c.identity.TokenID); !isSignedIn {
+			return nil, errSignedOut
+		}
+		if c.proved, err = checkProof(c); err != nil {
+			return nil, err
 		}
 		return serve(c)
 	})

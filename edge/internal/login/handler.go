@@ -103,6 +103,7 @@ func (h *Handler) Routes() []api.Route {
 		h.signedIn("GET /v1/account", h.describeAccount),
 		h.signedIn("POST /v1/account/proof", h.builtIn(h.prove)),
 		h.signedIn("PUT /v1/account/password", h.confirmed(h.changePassword)),
+		h.signedIn("POST /v1/account/secure", h.confirmed(h.secureAccount)),
 		h.signedIn("PUT /v1/account/email", h.confirmed(h.changeEmail)),
 		h.signedIn("GET /v1/account/devices", h.builtIn(h.listDevices)),
 		h.signedIn("DELETE /v1/account/devices/{id}", h.builtIn(h.signOutDevice)),

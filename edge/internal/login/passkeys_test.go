@@ -172,11 +172,12 @@ func TestAUserManagesTheirPasskeysAfterAProof(t *testing.T) {
 	b.do("POST /v1/account/passkeys", add).want(http.StatusForbidden)
 	b.do("DELETE"+firstPath, nil).want(http.StatusForbidden)
 
-	proof := b.do("POST /v1/account/proof", b.assertion(first)).want(http.StatusOK)["proof"]
-	b.header.Set("Parley-Proof", proof.(string))
+	b.confirmWith(first)
 	b.do("DELETE"+firstPath, nil).want(http.StatusConflict) // the only way to sign in
 	require.Equal(t, "Firefox on Linux", b.do("POST /v1/account/passkeys", add).want(http.StatusCreated)["name"])
 	b.do("DELETE"+firstPath, nil).want(http.StatusNoContent)
+	b.do("DELETE /v1/account/passkeys/!", nil).want(http.StatusForbidden) // the proof has ended with its passkey
+	b.confirmWith(second)
 	b.do("DELETE /v1/account/passkeys/!", nil).want(http.StatusNotFound)
 	b.do("PATCH /v1/account/passkeys/"+encode(second.id), object{"name": " "}).want(http.StatusBadRequest)
 	b.do("PATCH /v1/account/passkeys/"+encode(second.id), object{"name": "My\nkey"}).want(http.StatusNoContent)

@@ -156,13 +156,9 @@ func (h *Handler) listDevices(c *call) (any, error) {
 	return map[string]any{"devices": devices}, nil
 }
 
+// signOutDevice responds with a body only if the device's sessions may still be open.
 func (h *Handler) signOutDevice(c *call) (any, error) {
-	return signedOut(c, h.region.Logins.SignOut(c.ctx, c.login.User, c.r.PathValue("id")))
-}
-
-// signedOut returns the response to a request that has signed out devices with the result err. It has a body only if
-// their sessions may still be open.
-func signedOut(c *call, err error) (any, error) {
+	err := h.region.Logins.SignOut(c.ctx, c.login.User, c.r.PathValue("id"))
 	if !errors.Is(err, accounts.ErrPending) {
 		return nil, err
 	}

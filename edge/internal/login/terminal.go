@@ -3,7 +3,6 @@ package login
 import (
 	"crypto/sha256"
 	"encoding/base64"
-	"slices"
 	"time"
 
 	"golang.org/x/oauth2"
@@ -76,7 +75,7 @@ func (h *Handler) signInTerminal(c *call) (any, error) {
 	}
 	return h.builtIn(func(c *call) (any, error) {
 		// The browser's sign-out may not have reached this region yet.
-		if !slices.ContainsFunc(c.login.Devices, func(d accounts.Device) bool { return d.ID == c.identity.TokenID }) {
+		if _, isSignedIn := c.login.FindDevice(c.identity.TokenID); !isSignedIn {
 			return nil, errSignedOut
 		}
 		o := sessionOptions{Token: true, Device: body.Device, approver: c.identity}

@@ -12,10 +12,9 @@ const { AccountLink } = await import('../static/js/app/account_link.mjs');
 const [DRAFT, KEYS, OF_BOB] = [`draft.alice/${CONV}`, 'device.alice/disowned', `draft.bob/${CONV}`];
 
 /** Signs alice in, in a browser that keeps something of her and of bob. */
-async function start() {
+async function start(token = `e30.${btoa('{"sub":"alice"}')}.`) {
   const { client, store } = await Tab.start();
   for (const name of [DRAFT, KEYS, OF_BOB]) store.set(name, 'kept');
-  const token = `e30.${btoa('{"sub":"alice"}')}.`;
   const session = { token, tab: new Store(), tokens: { tellSignOut: mock.fn() }, signedOut: mock.fn() };
   const archive = { remove: mock.fn() };
   return { account: new AccountLink({ client, session, archive }), archive, client, session, store };
@@ -41,6 +40,23 @@ test('a sign-out that fails removes nothing', async (t) => {
 
 test('a refused token removes the stored conversations, and keeps drafts and keys', async () => {
   const { account, archive, store } = await start();
-  account.onRefused();
+  await account.onRefused(new AbortController().signal);
   assert.deepEqual([archive.remove.mock.callCount(), store.get(DRAFT), store.get(KEYS)], [1, 'kept', 'kept']);
 });
+
+for (const [answer, wanted] of [[{ user: 'alice' }, [1, 0]], [{ user: 'bob' }, [0, 1]], [{}, [0, 1]]]) {
+  test(`a refused cookie continues only with a new session of its user: ${JSON.stringify(answer)}`, async (t) => {
+    const { account, client, session } = await start('cookie:alice');
+    client.connection.on.welcome(client.connection.welcome);
+    client.connection.places.knowing.add('eu-west');
+    const open = t.mock.method(client.connection, 'open', () => {});
+    t.mock.method(globalThis, 'fetch', async () => Response.json(answer));
+    const { signal } = new AbortController();
+
+    await account.onRefused(signal);
+    assert.deepEqual([open.mock.callCount(), session.signedOut.mock.callCount()], wanted);
+    assert.equal(client.connection.places.knowing.has('eu-west'), answer.user !== 'alice');
+    await account.onRefused(signal);
+    assert.deepEqual([open.mock.callCount(), session.signedOut.mock.callCount()], [wanted[0], wanted[1] + 1]);
+  });
+}

@@ -78,9 +78,9 @@ func (c *call) askAboutReset(ctx context.Context) (Result, error) {
 		"Yes: " + c.use("compare fingerprints", "verify", me.User) + " " +
 			c.use("enter your new recovery code instead", "recover"),
 		"",
-		"That wasn't me: Someone else is using your account. In the web client, change your password if you have " +
-			"one, and select Sign out everywhere. Then sign in here again. Don't use --sign-out, which deletes your " +
-			"keys. " +
+		"That wasn't me: Someone else is using your account. In the web client, select Secure account under " +
+			"Manage sign-in or, with single sign-on or a token, Sign out everywhere. Then sign in here again. " +
+			"Don't use --sign-out, which deletes your keys. " +
 			c.use("take your account back and keep your messages", "reset"),
 	}}, err
 }

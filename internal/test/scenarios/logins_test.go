@@ -218,7 +218,7 @@ func TestStandbySignsInButChangesNoCredentials(t *testing.T) {
 		require.NoError(t, err)
 		require.NoError(t, cc.Logins.SignOut(ctx, "ann", lost.ID))
 		require.True(t, bb.isRevoked("ann", lost))
-		require.ErrorIs(t, cc.Logins.SetPassword(ctx, cc.login("ann"), "new", ""), accounts.ErrReadOnly)
+		require.ErrorIs(t, cc.Logins.SetPassword(ctx, cc.login("ann"), "new"), accounts.ErrReadOnly)
 		key := accounts.Passkey{ID: []byte{1}}
 		require.ErrorIs(t, bb.Logins.AddPasskey(ctx, bb.login("ann"), key), accounts.ErrReadOnly)
 		_, err = bb.Logins.CreateLink(ctx, "ann", accounts.ResetByAdministrator, "")
@@ -274,7 +274,7 @@ func TestBackupRevivesNoPasswordAndNoLink(t *testing.T) {
 		aa.rehome("ann", "bb")
 		_, err = bb.Logins.ResetPassword(ctx, reset.Secret, "stolen", nil)
 		require.ErrorIs(t, err, accounts.ErrLinkInvalid)
-		require.NoError(t, aa.Logins.SetPassword(ctx, aa.login("ann"), "moved", ""))
+		require.NoError(t, aa.Logins.SetPassword(ctx, aa.login("ann"), "moved"))
 		require.Equal(t, "moved", bb.login("ann").PasswordHash)
 	})
 }

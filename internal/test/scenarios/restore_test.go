@@ -57,7 +57,7 @@ func (s *site) changePasswordAfterBackup() (backup string) {
 	s.t.Helper()
 	old := s.signUp("ann", proceed)
 	backup = s.nodes.Backup()
-	require.NoError(s.t, s.Logins.SetPassword(s.w.ctx, old, "new", ""))
+	require.NoError(s.t, s.Logins.SetPassword(s.w.ctx, old, "new"))
 	s.waitUntilStored()
 	return backup
 }
@@ -82,12 +82,12 @@ func testOldPassword(t *testing.T, w *world, backup string) {
 	aa.restoreWithoutDatabase(backup)
 	_, err := aa.Logins.AddDevice(w.ctx, aa.login("ann"), accounts.SignIn{Expires: time.Now().Add(time.Hour)})
 	require.ErrorIs(t, err, shard.ErrUnavailable)
-	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
+	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen"), shard.ErrUnavailable)
 
 	aa.reconnectDatabase()
 	require.Equal(t, "new", aa.login("ann").PasswordHash)
 	aa.restoreWithoutDatabase(aa.nodes.Backup())
-	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen", ""), shard.ErrUnavailable)
+	require.ErrorIs(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "stolen"), shard.ErrUnavailable)
 
 	unreachable := aa.nodes.Configure
 	aa.reconnectDatabase()
@@ -98,7 +98,7 @@ func testOldPassword(t *testing.T, w *world, backup string) {
 	// The log has recorded the restore, so the region no longer depends on the database.
 	aa.nodes.Configure = unreachable
 	aa.restart()
-	require.NoError(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "newer", ""))
+	require.NoError(t, aa.Logins.SetPassword(w.ctx, aa.login("ann"), "newer"))
 }
 
 // aa has no member in the room, so its database misses a removal and a deletion. aa learns of both from bb while it

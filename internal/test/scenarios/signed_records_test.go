@@ -86,9 +86,7 @@ func TestTakingAnAccountBackMakesRoomInAFullSet(t *testing.T) {
 		account["link"] = "setup=" + setup.Secret
 		stolen := signIn("/v1/login/register")
 		w.fillSet(stolen, "first")
-		ann := w.aa.login("ann")
-		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, ann, ann.PasswordHash, ann.Devices[0].ID))
-		require.False(t, w.uploads(stolen, "junk"), "a thief could repeat this sign-out")
+		require.False(t, w.uploads(stolen, "junk"))
 
 		w.signOutEverywhere(signIn("/v1/login/password"))
 		own := signIn("/v1/login/password")

@@ -170,15 +170,17 @@ func TestSignOutsArePendingWhileARegionIsSplit(t *testing.T) {
 		kept.Set("Parley-Proof", fmt.Sprint(proof["proof"]))
 
 		w.split(halves)
-		requirePending := func(method, path string, header http.Header) {
+		requirePending := func(method, path string, header http.Header) object {
 			t.Helper()
 			status, answer := w.call(near, method, path, header, account)
 			assert.Equal(t, http.StatusAccepted, status, path)
-			assert.Equal(t, object{"pending": true}, answer, path)
+			assert.Equal(t, true, answer["pending"], path)
+			return answer
 		}
 		requirePending(http.MethodDelete, "/v1/account/devices/"+lost.ID, kept)
 		requirePending(http.MethodDelete, "/v1/session", own)
-		requirePending(http.MethodPut, "/v1/account/password", kept)
+		replaced := requirePending(http.MethodPut, "/v1/account/password", kept)
+		kept.Set("Authorization", fmt.Sprint("Bearer ", replaced["token"]))
 		requirePending(http.MethodDelete, "/v1/sessions", kept)
 	})
 }
@@ -196,7 +198,7 @@ func TestNewPasswordRevokesDevicesInEveryShard(t *testing.T) {
 		}
 		d, err := w.aa.addDevice(w.aa.signUp("ann", proceed))
 		require.NoError(t, err)
-		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, w.aa.login("ann"), "new", ""))
+		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, w.aa.login("ann"), "new"))
 		requireRevoked(d)
 
 		d, err = w.aa.addDevice(w.aa.login("ann"))

@@ -131,7 +131,11 @@ func TestEveryWayOfTakingABuiltInAccountBackEndsTheSameThings(t *testing.T) {
 		"reset by administrator": func(w *world, _ string) { reset(w, accounts.ResetByAdministrator) },
 		"new password": func(w *world, _ string) {
 			l := w.aa.login("ann")
-			require.NoError(w.t, w.bb.Logins.SetPassword(w.ctx, l, l.PasswordHash, ""))
+			require.NoError(w.t, w.bb.Logins.SetPassword(w.ctx, l, l.PasswordHash))
+		},
+		"secure the account": func(w *world, _ string) {
+			l := w.aa.login("ann")
+			require.NoError(w.t, w.bb.Logins.Secure(w.ctx, l, l.PasswordHash, nil))
 		},
 		"sign out everywhere": func(w *world, token string) {
 			require.Equal(w.t, http.StatusNoContent, w.aa.statusOf(token, http.MethodDelete, "/v1/sessions"))
@@ -210,19 +214,22 @@ func TestVoidResetLinkEndsWhatWasSetUpAfterItsUse(t *testing.T) {
 	})
 }
 
-func TestNewPasswordKeepsThePushesOfItsOwnDevice(t *testing.T) {
+func TestNewPasswordEndsOnlyTheEarlierPushesAndDigests(t *testing.T) {
 	run(t, twoWithAccounts, func(t *testing.T, w *world) {
-		own, err := w.aa.addDevice(w.aa.signUp("ann", proceed))
-		require.NoError(t, err)
-		require.NoError(t, w.aa.Accounts.ChangeNotifications(w.ctx, &logpb.NotificationChange{
-			User: "ann", Subscribe: &logpb.PushSubscription{Endpoint: "https://push.example.net", TokenId: own.ID},
-		}))
-		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, w.aa.login("ann"), "new", own.ID))
-		require.NoError(t, w.aa.Accounts.ChangeNotifications(w.ctx, &logpb.NotificationChange{
-			User: "ann", Email: new("ann@example.net"),
-		}))
+		subscribe := func(l *accounts.Login, endpoint string) {
+			d, err := w.aa.addDevice(l)
+			require.NoError(t, err)
+			require.NoError(t, w.aa.Accounts.ChangeNotifications(w.ctx, &logpb.NotificationChange{
+				User: "ann", Email: new("ann@example.net"),
+				Subscribe: &logpb.PushSubscription{Endpoint: endpoint, TokenId: d.ID},
+			}))
+		}
+		subscribe(w.aa.signUp("ann", proceed), "https://push.example.net/earlier")
+		require.NoError(t, w.aa.Logins.SetPassword(w.ctx, w.aa.login("ann"), "new"))
+		subscribe(w.aa.login("ann"), "https://push.example.net/later")
 		w.waitUntilReplicated()
 		require.Len(t, w.aa.settings().GetSubscriptions(), 1)
+		require.Equal(t, "https://push.example.net/later", w.aa.settings().GetSubscriptions()[0].GetEndpoint())
 		require.Equal(t, "ann@example.net", w.aa.settings().GetEmail())
 	})
 }

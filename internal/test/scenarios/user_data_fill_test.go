@@ -101,7 +101,7 @@ func (tr *traces) setUpBuiltInAccount() {
 		tr.noteFilled() // while the name is reserved
 		return nil
 	})
-	require.NoError(t, aa.Logins.SetPassword(ctx, l, herSecret, ""))
+	require.NoError(t, aa.Logins.SetPassword(ctx, l, herSecret))
 	passkey := accounts.Passkey{ID: []byte(herSecret), Name: herWords, Data: []byte(herSecret)}
 	require.NoError(t, aa.Logins.AddPasskey(ctx, aa.login(azaleaBuiltIn), passkey))
 

@@ -112,7 +112,7 @@ func TestResetLinksOfAWithdrawnAdministratorAreVoid(t *testing.T) {
 			withdraw()
 			reset(known, "taken")
 			unused = aa.resetLink("ann", "ada")
-			require.NoError(t, aa.Logins.SetPassword(ctx, reset(aa.resetLink("ann", "amy"), "taken"), "again", ""))
+			require.NoError(t, aa.Logins.SetPassword(ctx, reset(aa.resetLink("ann", "amy"), "taken"), "again"))
 			var err error
 			intruder, err = aa.addDevice(aa.login("amy"))
 			require.NoError(t, err)
@@ -268,7 +268,7 @@ func TestVoidGrantsEndAndAreAuditedOnce(t *testing.T) {
 				moves.Go(func() error { return w.aa.tryRehome(user, "cc") })
 				w.cc.waitForSignIn(user, "", "cc")
 			}
-			require.NoError(w.t, w.cc.Logins.SetPassword(w.ctx, w.cc.login("amy"), "again", ""))
+			require.NoError(w.t, w.cc.Logins.SetPassword(w.ctx, w.cc.login("amy"), "again"))
 			w.Heal()
 			require.NoError(w.t, moves.Wait())
 		},

@@ -45,6 +45,8 @@ var (
 		"Use at most {count} characters.")
 	PasswordTooEasy = declare("password_too_easy",
 		"This password is too easy to guess. Avoid common passwords, patterns and your username.")
+	PasswordUnchanged = declare("password_unchanged",
+		"Choose a password that's different from your current one.")
 	PasswordIncorrect = declare("password_incorrect",
 		"Incorrect password.")
 	SignInIncorrect = declare("sign_in_incorrect",

@@ -10,8 +10,8 @@ import (
 // Someone with a stolen token can fill a user's signed set, and the user must still be able to revoke a device or reset
 // their keys. Dropping signed records to make room would let the thief drop the recovery vault. So an upload may ask
 // for a reserve beyond the quota. The thief can use that up too, but it is renewed whenever all of the user's tokens
-// end, which ends the thief's token as well. Signing out only the other devices renews nothing, because a thief could
-// repeat that.
+// end, which ends the thief's token as well. A sign-out that keeps a device, as a new password did up to 1.3.0, renews
+// nothing.
 //
 // Nothing stores what is left of the reserve. It follows from the times of the signed records and of the sign-out,
 // which all regions have, so it survives a move, a failover and a recovery. If the revocation has expired, or a

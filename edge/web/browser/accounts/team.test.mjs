@@ -125,12 +125,25 @@ step('a user changes their password, and adds, renames and removes a passkey', a
   const statusWith = (token) => ada.page.evaluate((bearer) => fetch('/v1/conversations', {
     headers: { Authorization: `Bearer ${bearer}` },
   }).then((response) => response.status), token);
+  const copy = await arrive('ada', pageOf('us-east'));
+  await copy.context.addCookies(await ada.context.cookies());
+  await copy.page.reload();
+  await copy.online();
+  const otherTab = await ada.context.newPage();
+  await otherTab.goto(ada.page.url());
+  await otherTab.getByText('Hello from far away').filter({ visible: true }).first().waitFor();
+  await ada.page.bringToFront();
   await ada.openAccount();
   await ada.button('Change password').click();
   await ada.input('Current password').fill(PASSWORDS.ada);
   await ada.input('New password').fill(PASSWORDS.next);
   await ada.button('Save password').click();
   await ada.sees('Password saved.');
+  await copy.sees('You’ve been signed out.');
+  await copy.leave();
+  await linus.send('Still there?');
+  await otherTab.getByText('Still there?').filter({ visible: true }).first().waitFor();
+  await otherTab.close();
   await ada.button('New token: deploys').click();
   await ada.button('Create token').click();
   const renewed = await ada.input('Token').inputValue();
@@ -165,7 +178,30 @@ step('a user with only a passkey confirms with it, and adds a password', async (
   await grace.button('Save password').click();
   await grace.button('Use a passkey').click();
   await grace.sees('Password saved.');
+  await grace.reaches('Review access');
   await grace.closeDialogs();
+});
+
+step('securing an account replaces its password, and keeps the passkey that confirms it', async () => {
+  const intruder = await arrive('grace', pageOf('eu-west'));
+  await intruder.signIn(PASSWORDS.next);
+  await intruder.online();
+  await intruder.openAccount();
+  await intruder.button('Add a passkey').click();
+  await intruder.input('Password').fill(PASSWORDS.next);
+  await intruder.button('Confirm').click();
+  await intruder.sees('Passkey added.');
+
+  await grace.openAccount();
+  await grace.button('Secure account').click();
+  await grace.input('New password').fill(PASSWORDS.ken);
+  await grace.input('New password').press('Enter');
+  await grace.button('Use a passkey').click();
+  await grace.sees('Account secured.');
+  await grace.sees('You can sign in with your password or the passkey “');
+  await grace.closeDialogs();
+  await intruder.reaches('Sign in');
+  await intruder.leave();
 });
 
 step('an administrator’s link recovers an account, and signs out its devices', async () => {

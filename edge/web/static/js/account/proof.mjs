@@ -34,6 +34,11 @@ export class Proof {
     ({ proof: this.#value } = await call('POST', '/v1/account/proof', { token: this.#token, body: credential, form }));
   }
 
+  /** Makes the next change ask for confirmation again. */
+  forget() {
+    this.#value = '';
+  }
+
   /**
    * Asks the user to confirm, unless there is a proof. Resolves to false if they decline.
    * @param {Account} account

@@ -50,7 +50,7 @@ export function resetCredentials(screens, link, user, isNew = false) {
     else screens.signIn({ user, intro });
   }, knownUsername(user), ...credential.fields);
   const effect = isNew ? t('Your conversations from Slack are waiting for you.')
-    : t('Your old password will stop working, and you’ll be signed out everywhere. '
+    : t('Your old password and passkeys will stop working, and you’ll be signed out everywhere. '
       + 'Your webhooks and bots will need new tokens.');
   screens.show(isNew ? t('Claim your account') : t('Recover your account'),
     h('p', {}, rich('Choose how to sign in as {user}.', { user: h('strong', { dir: 'ltr' }, user) }), ' ', effect),

@@ -5,6 +5,7 @@ import { when } from '../shared/format.mjs';
 import { isolate, rich, t } from '../shared/i18n.mjs';
 import { deviceLabel } from '../shared/device_label.mjs';
 import { call } from '../state/accounts.mjs';
+import { replaceSession } from '../state/session_change.mjs';
 import { dialog } from '../views/view_dialog.mjs';
 import { field, twice } from '../dialogs/controls.mjs';
 import { accountForm, button, knownUsername, newPasswordField, passwordField } from './forms.mjs';
@@ -33,13 +34,26 @@ import { Proof } from './proof.mjs';
  * @property {Item[]} passkeys
  */
 
+/**
+ * @typedef {object} PasswordChange a request that replaces the password, and its texts
+ * @property {string} title
+ * @property {string} label of the form's button
+ * @property {string} method
+ * @property {string} path
+ * @property {boolean} hasPassword whether the account has one afterward
+ * @property {string[]} effects
+ * @property {Section} section shows the result
+ * @property {string} done
+ * @property {string} pending the result during an outage
+ */
+
 const CONSEQUENCES = t('This signs out your other devices, and ends your invite links and email digests. '
   + 'Your webhooks and bots are suspended until you give them new tokens.');
 
 /**
  * Opens the dialog, or rejects with a sentence for the user.
  * @param {string} token
- * @param {() => Promise<void>} onNewPassword shows what remains of the account's access
+ * @param {() => void} onNewPassword is called before the client connects with its new session
  */
 export async function openAccount(token, onNewPassword) {
   const [methods, account] = await Promise.all([call('GET', '/v1/login'), call('GET', '/v1/account', { token })]);
@@ -95,6 +109,7 @@ class AccountDialog {
   #passkeys = new Section(t('Passkeys'));
   #email = new Section(t('Recovery email'));
   #devices = new Section(t('Devices'));
+  #theft = new Section(t('Compromised account'));
   #token;
   #methods;
   #proof;
@@ -103,7 +118,7 @@ class AccountDialog {
   /**
    * @param {string} token
    * @param {Methods} methods
-   * @param {() => Promise<void>} onNewPassword
+   * @param {() => void} onNewPassword
    */
   constructor(token, methods, onNewPassword) {
     this.#onNewPassword = onNewPassword;
@@ -116,7 +131,8 @@ class AccountDialog {
   async open(account) {
     await this.#draw(account);
     dialog(t('Account'), h('p', {}, rich('Signed in as {user}', { user: h('strong', { dir: 'ltr' }, account.user) })),
-      this.#password.el, this.#passkeys.el, (this.#methods.email || account.email) && this.#email.el, this.#devices.el);
+      this.#password.el, this.#passkeys.el, (this.#methods.email || account.email) && this.#email.el, this.#devices.el,
+      this.#theft.el);
   }
 
   async #reload() {
@@ -130,37 +146,83 @@ class AccountDialog {
     this.#drawPasskeys(account);
     this.#drawEmail(account);
     this.#drawDevices(devices);
+    this.#drawTheft(account);
   }
 
   /** @param {Account} account */
   #drawPassword(account) {
     const title = account.password ? t('Change password') : t('Add a password');
-    const edit = () => {
-      const hasPasskey = account.passkeys.length > 0 && canUsePasskeys(this.#methods);
-      const current = account.password && passwordField(t('Current password'), { required: !hasPasskey },
-        hasPasskey ? t('Leave blank to confirm with a passkey.') : '', 'current');
-      const next = newPasswordField(t('New password'), this.#methods);
-      const box = dialog(title, accountForm(t('Save password'), async () => {
-        if (current) {
-          // The server calls both fields "password". The first one with that name gets the error.
-          current.input.dataset.field = 'password';
-          if (current.input.value) await this.#proof.obtain({ password: current.input.value }, box);
-          delete current.input.dataset.field;
-        }
-        const body = { password: next.input.value };
-        const saved = await this.#proof.send(account, 'PUT', '/v1/account/password', body, box);
-        if (!saved) return;
-        box.close();
-        await this.#password.run(async () => {
-          await this.#reload();
-          await this.#onNewPassword().catch(() => {}); // the settings offer it again
-          if (saved.pending) return t('Password saved. Your other devices may stay connected until an outage ends.');
-          return t('Password saved. Your other devices were signed out.');
-        });
-      }, knownUsername(account.user), current && current.el, next.el, h('p', { class: 'hint' }, CONSEQUENCES)));
-      (current || next).input.focus();
-    };
+    const edit = () => this.#askForPassword(account, {
+      title,
+      label: t('Save password'),
+      method: 'PUT',
+      path: '/v1/account/password',
+      hasPassword: true,
+      effects: [CONSEQUENCES],
+      section: this.#password,
+      done: t('Password saved. Your other devices were signed out.'),
+      pending: t('Password saved. Your other devices may stay connected until an outage ends.'),
+    });
     this.#password.draw(button(title, edit, 'secondary'));
+  }
+
+  /** @param {Account} account */
+  #drawTheft(account) {
+    const title = t('Secure account');
+    const removal = t('Your recovery email and passkeys will be removed. If you confirm with a passkey, you keep it.');
+    const secure = () => {
+      this.#proof.forget(); // the credential that the user presents next decides what stays
+      this.#askForPassword(account, {
+        title,
+        label: title,
+        method: 'POST',
+        path: '/v1/account/secure',
+        hasPassword: account.password,
+        effects: [removal, CONSEQUENCES],
+        section: this.#theft,
+        done: t('Account secured. Your other devices were signed out.'),
+        pending: t('Account secured. Your other devices may stay connected until an outage ends.'),
+      });
+    };
+    this.#theft.draw(h('p', { class: 'hint' }, t('If someone else may have access to your account, lock them out.')),
+      button(title, secure, 'secondary'));
+  }
+
+  /**
+   * Opens the form for a request that replaces the password, and with it this browser's session.
+   * @param {Account} account
+   * @param {PasswordChange} change
+   */
+  #askForPassword(account, { title, label, method, path, hasPassword, effects, section, done, pending }) {
+    const hasPasskey = account.passkeys.length > 0 && canUsePasskeys(this.#methods);
+    const current = account.password && passwordField(t('Current password'), { required: !hasPasskey },
+      hasPasskey ? t('Leave blank to confirm with a passkey.') : '', 'current');
+    const next = hasPassword && newPasswordField(t('New password'), this.#methods);
+    const hints = effects.map((effect) => h('p', { class: 'hint' }, effect));
+
+    const box = dialog(title, accountForm(label, async () => {
+      if (current) {
+        // The server calls both fields "password". The first one with that name gets the error.
+        current.input.dataset.field = 'password';
+        if (current.input.value) await this.#proof.obtain({ password: current.input.value }, box);
+        delete current.input.dataset.field;
+      }
+      if (!await this.#proof.require(account)) return;
+
+      const body = next ? { password: next.input.value } : {};
+      const saved = await replaceSession(async () => {
+        const response = await this.#proof.send(account, method, path, body, box);
+        if (response) this.#onNewPassword();
+        return response;
+      });
+      if (!saved) return;
+
+      this.#proof.forget(); // it belongs to the former session
+      box.close();
+      await section.run(() => this.#reload().then(() => (saved.pending ? pending : done)));
+    }, knownUsername(account.user), current && current.el, next && next.el, ...hints));
+    const first = current || next;
+    if (first) first.input.focus();
   }
 
   /** @param {Account} account */

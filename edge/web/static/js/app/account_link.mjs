@@ -1,8 +1,9 @@
 // What concerns the signed-in user's account: the settings, signing out, and links that were opened in this tab.
 
 import { t } from '../shared/i18n.mjs';
-import { unsubscribe } from '../state/push.mjs';
+import { forgetSent, unsubscribe } from '../state/push.mjs';
 import { endSession, isCookie } from '../state/session.mjs';
+import { hasSession } from '../state/session_change.mjs';
 import { userOf } from '../state/token.mjs';
 import { hasAccounts } from '../views/view_signin.mjs';
 import { showError } from '../views/view_toasts.mjs';
@@ -14,6 +15,7 @@ export class AccountLink {
   #shell;
   #client;
   #session;
+  #wasOnline = false; // since the server last refused the session
 
   /** @param {Shell} shell */
   constructor(shell) {
@@ -21,10 +23,11 @@ export class AccountLink {
     this.#client = shell.client;
     this.#session = shell.session;
     shell.client.onFrame('welcome', () => {
+      this.#wasOnline = true;
       this.join();
       this.askAboutTerminal();
       if (this.#take('invite')) this.invite(); // the first administrator starts by inviting the team
-      if (this.#take('review') === this.#client.me) this.reviewAccess(); // after a reset, or a sign-out everywhere
+      if (this.#take('review') === this.#client.me) this.reviewAccess(); // after all sessions have ended
     });
   }
 
@@ -58,7 +61,8 @@ export class AccountLink {
     .catch(showError);
 
   /** @type {() => Promise<void>} */
-  #manage = async () => (await parts.account()).openAccount(this.#session.token, () => this.#review(true));
+  #manage = async () => (await parts.account()).openAccount(this.#session.token,
+    () => this.#session.tab.set('review', this.#client.me));
 
   /** @param {boolean} isAfterSignOut */
   async #review(isAfterSignOut) {
@@ -128,10 +132,34 @@ export class AccountLink {
   }
 
   /**
+   * Continues with the browser's new session if a new password has replaced the refused one, and otherwise leaves.
+   * @param {AbortSignal} stopped the shell has been left for another reason
+   */
+  async onRefused(stopped) {
+    const { token } = this.#session;
+    const mayBeReplaced = this.#wasOnline && isCookie(token);
+    this.#wasOnline = false;
+    const isReplaced = mayBeReplaced && await hasSession(token);
+    if (stopped.aborted) return;
+
+    if (isReplaced) this.#resume();
+    else this.#leaveRefused();
+  }
+
+  /** Connects with the new session. Other regions' hosts don't have it yet, and the push subscription has ended. */
+  #resume() {
+    const { connection } = this.#client;
+    forgetSent(this.#client);
+    connection.places.knowing.clear();
+    connection.places.home();
+    connection.open();
+  }
+
+  /**
    * Leaves the shell after the server has refused the token. The device may be lost, so the stored conversations go.
    * The token may also just have expired, so what the server can't restore stays: drafts, unsent messages and keys.
    */
-  onRefused() {
+  #leaveRefused() {
     this.#shell.archive.remove();
     unsubscribe(this.#client).catch(() => {}); // who is signed out from elsewhere is not notified here either
     this.#session.signedOut(this.#client.connection.welcome ? t('You’ve been signed out. Sign in again to continue.')

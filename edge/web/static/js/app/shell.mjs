@@ -132,7 +132,7 @@ export class Shell {
         const c = this.client.get(this.client.open);
         this.calls.load().then(() => this.#direct?.connect(c), showError);
       },
-      signedOut: () => this.account.onRefused(),
+      signedOut: () => this.account.onRefused(this.#stopped.signal),
       /** @type {Alerts['onMessage']} */
       message: (c, event) => this.alerts.onMessage(c, event),
     };

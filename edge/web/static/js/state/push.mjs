@@ -48,6 +48,14 @@ export async function subscribe(client) {
   sent.set(client, endpoint);
 }
 
+/**
+ * Makes the next call of subscribe send the subscription again, because the client has a new session.
+ * @param {object} client
+ */
+export function forgetSent(client) {
+  sent.delete(client);
+}
+
 // unsubscribe ends that for the user. It works without a connection too: the push service then refuses what the server sends.
 export async function unsubscribe(client) {
   const name = `pushed.${client.me}/`;
