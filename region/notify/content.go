@@ -39,6 +39,8 @@ type content struct {
 	Read       bool   `json:"read,omitempty"`   // it withdraws the previous notification
 	Call       string `json:"call,omitempty"`   // callRinging, callStopped or callMissed, if Event is a call
 	Video      bool   `json:"video,omitempty"`  // of a call that rings
+	// SignedOut tells the webhook to forget the user's devices: see sign_outs.go.
+	SignedOut bool `json:"signed_out,omitempty"`
 
 	subject string // distinguishes a correction or a withdrawal from an earlier one with the same content
 	order   string // from orderOf; only browsers get it

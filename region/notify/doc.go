@@ -16,6 +16,7 @@
 //   - The webhook's latest request for a user and a conversation counts the unread messages of which the user was
 //     notified, and shows one of them. When that changes, a review sends a correction or a withdrawal: see review.go.
 //     Only one request for a user and a conversation is in flight, apart from rings.
+//   - The webhook is told when a user is signed out everywhere: see sign_outs.go.
 //   - Every push shows a notification. So browsers get no withdrawals, and only the corrections that replace deleted
 //     text.
 //   - No push is collapsible, and a browser can tell which of two is the later one: see order.go.
@@ -67,6 +68,6 @@
 // # Ownership
 //
 // A worker has one goroutine that reads the log of a shard, one that decides, and up to twice maxSends that send.
-// Others ask the shards for reviews. All end with the leadership. worker.mu guards what they share, and is not held
-// during I/O.
+// One more sends sign-outs, and others ask the shards for reviews. All end with the leadership. worker.mu guards what
+// they share, and is not held during I/O.
 package notify

@@ -67,6 +67,7 @@ func (w *worker) queueReviewsLocked(row *state.Row, now time.Time) {
 func (w *worker) onRecordLocked(record state.ReplicatedRecord, row uint64, now time.Time) {
 	switch x := record.(type) {
 	case *logpb.Notices:
+		w.onSignOutLocked(x.GetSignedOut(), row)
 		for _, user := range x.GetReview() {
 			w.queueLocked(readKey{user: user}, row, now)
 		}

@@ -46,6 +46,8 @@ type worker struct {
 	noticesToPut    []*logpb.Notice // to be stored
 	noticesToRemove []*logpb.Notice // to be removed
 
+	signOuts map[string]*signOut // by user; guarded by mu, except that repeatSignOuts owns their notBefore
+
 	// Also guarded by mu: see review_queue.go and review_requests.go.
 	reviews          map[readKey]*queuedReview
 	sweep, nextSweep *sweep             // nil if there is none
@@ -150,6 +152,7 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	w.noticesToRemove = nil
 	w.rings = make(map[readKey]ring)
 	w.sentRings = make(map[event.Conv][]*sentRing)
+	w.signOuts = make(map[string]*signOut)
 	w.mu.Unlock()
 
 	if after != position.GetRow() { // the missing rows may have outdated any notification
@@ -168,6 +171,9 @@ func (w *worker) follow(ctx context.Context, onBatch func()) error {
 	defer steps.Wait()
 	defer cancel()
 	steps.Go(func() { w.repeatSteps(ctx) })
+	if w.cfg.Webhook != nil {
+		steps.Go(func() { w.repeatSignOuts(ctx) })
+	}
 
 	for {
 		batch, err := feed.Next(ctx)
@@ -309,6 +315,9 @@ func (w *worker) position() uint64 {
 		if s != nil {
 			row = min(row, s.row-1)
 		}
+	}
+	for _, x := range w.signOuts {
+		row = min(row, x.row-1)
 	}
 	for requested := range w.requestRows {
 		row = min(row, requested-1)

@@ -129,7 +129,7 @@ func (x InvitationChange_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InvitationChange_Step.Descriptor instead.
 func (InvitationChange_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69, 0}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70, 0}
 }
 
 type Event struct {
@@ -6700,10 +6700,11 @@ func (x *Shown) GetInDoubt() bool {
 type Notices struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Put           []*Notice              `protobuf:"bytes,1,rep,name=put,proto3" json:"put,omitempty"`
-	Remove        []*Notice              `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"` // unless latest has changed; one with requested is due then instead
-	Add           []*Notice              `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`       // sets only requested if there is one
-	Mailed        []*Notice              `protobuf:"bytes,4,rep,name=mailed,proto3" json:"mailed,omitempty"` // sets only this field of existing notices
-	Review        []string               `protobuf:"bytes,5,rep,name=review,proto3" json:"review,omitempty"` // users whose notifications may be outdated; only adds a row. From version 9 on
+	Remove        []*Notice              `protobuf:"bytes,2,rep,name=remove,proto3" json:"remove,omitempty"`                        // unless latest has changed; one with requested is due then instead
+	Add           []*Notice              `protobuf:"bytes,3,rep,name=add,proto3" json:"add,omitempty"`                              // sets only requested if there is one
+	Mailed        []*Notice              `protobuf:"bytes,4,rep,name=mailed,proto3" json:"mailed,omitempty"`                        // sets only this field of existing notices
+	Review        []string               `protobuf:"bytes,5,rep,name=review,proto3" json:"review,omitempty"`                        // users whose notifications may be outdated; only adds a row. From version 9 on
+	SignedOut     *SignOut               `protobuf:"bytes,6,opt,name=signed_out,json=signedOut,proto3" json:"signed_out,omitempty"` // only in a row, which stays in its region. From version 11 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -6773,6 +6774,66 @@ func (x *Notices) GetReview() []string {
 	return nil
 }
 
+func (x *Notices) GetSignedOut() *SignOut {
+	if x != nil {
+		return x.SignedOut
+	}
+	return nil
+}
+
+// SignOut says that all of a user's devices were signed out.
+type SignOut struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
+	Stamp         int64                  `protobuf:"varint,2,opt,name=stamp,proto3" json:"stamp,omitempty"` // as in LoginField
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SignOut) Reset() {
+	*x = SignOut{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SignOut) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SignOut) ProtoMessage() {}
+
+func (x *SignOut) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SignOut.ProtoReflect.Descriptor instead.
+func (*SignOut) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+}
+
+func (x *SignOut) GetUser() string {
+	if x != nil {
+		return x.User
+	}
+	return ""
+}
+
+func (x *SignOut) GetStamp() int64 {
+	if x != nil {
+		return x.Stamp
+	}
+	return 0
+}
+
 // Invitation lets users join a room. The region that made it has it, and counts its uses.
 type Invitation struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -6793,7 +6854,7 @@ type Invitation struct {
 
 func (x *Invitation) Reset() {
 	*x = Invitation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6805,7 +6866,7 @@ func (x *Invitation) String() string {
 func (*Invitation) ProtoMessage() {}
 
 func (x *Invitation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[66]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6818,7 +6879,7 @@ func (x *Invitation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Invitation.ProtoReflect.Descriptor instead.
 func (*Invitation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{66}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *Invitation) GetConv() []byte {
@@ -6911,7 +6972,7 @@ type InvitationMove struct {
 
 func (x *InvitationMove) Reset() {
 	*x = InvitationMove{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6923,7 +6984,7 @@ func (x *InvitationMove) String() string {
 func (*InvitationMove) ProtoMessage() {}
 
 func (x *InvitationMove) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[67]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6936,7 +6997,7 @@ func (x *InvitationMove) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationMove.ProtoReflect.Descriptor instead.
 func (*InvitationMove) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{67}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *InvitationMove) GetInvitation() *Invitation {
@@ -6979,7 +7040,7 @@ type Joins struct {
 
 func (x *Joins) Reset() {
 	*x = Joins{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6991,7 +7052,7 @@ func (x *Joins) String() string {
 func (*Joins) ProtoMessage() {}
 
 func (x *Joins) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[68]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7004,7 +7065,7 @@ func (x *Joins) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Joins.ProtoReflect.Descriptor instead.
 func (*Joins) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{68}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *Joins) GetConv() []byte {
@@ -7041,7 +7102,7 @@ type InvitationChange struct {
 
 func (x *InvitationChange) Reset() {
 	*x = InvitationChange{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7053,7 +7114,7 @@ func (x *InvitationChange) String() string {
 func (*InvitationChange) ProtoMessage() {}
 
 func (x *InvitationChange) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[69]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7066,7 +7127,7 @@ func (x *InvitationChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InvitationChange.ProtoReflect.Descriptor instead.
 func (*InvitationChange) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{69}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *InvitationChange) GetInvitation() *Invitation {
@@ -7116,7 +7177,7 @@ type ReplicationBatch struct {
 
 func (x *ReplicationBatch) Reset() {
 	*x = ReplicationBatch{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7128,7 +7189,7 @@ func (x *ReplicationBatch) String() string {
 func (*ReplicationBatch) ProtoMessage() {}
 
 func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[70]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7141,7 +7202,7 @@ func (x *ReplicationBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationBatch.ProtoReflect.Descriptor instead.
 func (*ReplicationBatch) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{70}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ReplicationBatch) GetOrigin() string {
@@ -7227,7 +7288,7 @@ type Reconciliation struct {
 
 func (x *Reconciliation) Reset() {
 	*x = Reconciliation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7239,7 +7300,7 @@ func (x *Reconciliation) String() string {
 func (*Reconciliation) ProtoMessage() {}
 
 func (x *Reconciliation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[71]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7252,7 +7313,7 @@ func (x *Reconciliation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Reconciliation.ProtoReflect.Descriptor instead.
 func (*Reconciliation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{71}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *Reconciliation) GetDone() bool {
@@ -7299,7 +7360,7 @@ type ReplicationItem struct {
 
 func (x *ReplicationItem) Reset() {
 	*x = ReplicationItem{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7311,7 +7372,7 @@ func (x *ReplicationItem) String() string {
 func (*ReplicationItem) ProtoMessage() {}
 
 func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[72]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7324,7 +7385,7 @@ func (x *ReplicationItem) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReplicationItem.ProtoReflect.Descriptor instead.
 func (*ReplicationItem) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{72}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ReplicationItem) GetEvent() *Event {
@@ -7394,7 +7455,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7406,7 +7467,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[73]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7419,7 +7480,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{73}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -7476,7 +7537,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7488,7 +7549,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7501,7 +7562,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *Conversation) GetKind() string {
@@ -7739,7 +7800,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7751,7 +7812,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7764,7 +7825,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -7794,7 +7855,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7806,7 +7867,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7819,7 +7880,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -7863,7 +7924,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7875,7 +7936,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7888,7 +7949,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *Replica) GetRegion() string {
@@ -7935,7 +7996,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7947,7 +8008,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7960,7 +8021,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -8049,7 +8110,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8061,7 +8122,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8074,7 +8135,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -8297,7 +8358,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8309,7 +8370,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8322,7 +8383,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{80}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -8407,7 +8468,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8419,7 +8480,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8432,7 +8493,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{81}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *Row) GetConv() []byte {
@@ -8575,7 +8636,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8587,7 +8648,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8600,7 +8661,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{82}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -9374,13 +9435,18 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04edit\x18\x02 \x01(\v2\x12.parley.log.v1.PosR\x04edit\x12\x14\n" +
 	"\x05count\x18\x03 \x01(\rR\x05count\x12\x1a\n" +
 	"\brevision\x18\x04 \x01(\rR\brevision\x12\x19\n" +
-	"\bin_doubt\x18\x05 \x01(\bR\ainDoubt\"\xd1\x01\n" +
+	"\bin_doubt\x18\x05 \x01(\bR\ainDoubt\"\x88\x02\n" +
 	"\aNotices\x12'\n" +
 	"\x03put\x18\x01 \x03(\v2\x15.parley.log.v1.NoticeR\x03put\x12-\n" +
 	"\x06remove\x18\x02 \x03(\v2\x15.parley.log.v1.NoticeR\x06remove\x12'\n" +
 	"\x03add\x18\x03 \x03(\v2\x15.parley.log.v1.NoticeR\x03add\x12-\n" +
 	"\x06mailed\x18\x04 \x03(\v2\x15.parley.log.v1.NoticeR\x06mailed\x12\x16\n" +
-	"\x06review\x18\x05 \x03(\tR\x06review\"\xa3\x02\n" +
+	"\x06review\x18\x05 \x03(\tR\x06review\x125\n" +
+	"\n" +
+	"signed_out\x18\x06 \x01(\v2\x16.parley.log.v1.SignOutR\tsignedOut\"3\n" +
+	"\aSignOut\x12\x12\n" +
+	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
+	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\"\xa3\x02\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
@@ -9604,7 +9670,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 83)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 84)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -9674,109 +9740,110 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Notice)(nil),               // 65: parley.log.v1.Notice
 	(*Shown)(nil),                // 66: parley.log.v1.Shown
 	(*Notices)(nil),              // 67: parley.log.v1.Notices
-	(*Invitation)(nil),           // 68: parley.log.v1.Invitation
-	(*InvitationMove)(nil),       // 69: parley.log.v1.InvitationMove
-	(*Joins)(nil),                // 70: parley.log.v1.Joins
-	(*InvitationChange)(nil),     // 71: parley.log.v1.InvitationChange
-	(*ReplicationBatch)(nil),     // 72: parley.log.v1.ReplicationBatch
-	(*Reconciliation)(nil),       // 73: parley.log.v1.Reconciliation
-	(*ReplicationItem)(nil),      // 74: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 75: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 76: parley.log.v1.Conversation
-	(*Thread)(nil),               // 77: parley.log.v1.Thread
-	(*EventRef)(nil),             // 78: parley.log.v1.EventRef
-	(*Replica)(nil),              // 79: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 80: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 81: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 82: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 83: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 84: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 85: parley.log.v1.Pos
-	(*Place)(nil),                // 86: parley.log.v1.Place
-	(*Ban)(nil),                  // 87: parley.log.v1.Ban
-	(*Decision)(nil),             // 88: parley.log.v1.Decision
-	(*Horizon)(nil),              // 89: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 90: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 91: parley.log.v1.Zone
-	(*Imported)(nil),             // 92: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 93: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 94: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 95: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 96: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 97: parley.log.v1.Report
-	(*AddRecords)(nil),           // 98: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 99: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 100: parley.log.v1.Retention
-	(*Measurements)(nil),         // 101: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 102: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 103: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 104: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 105: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 106: parley.log.v1.Binding
-	(*Reservation)(nil),          // 107: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 108: parley.log.v1.LoginChange
-	(*Login)(nil),                // 109: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 110: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 111: parley.log.v1.Newcomers
-	(*Account)(nil),              // 112: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 113: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 114: parley.log.v1.Placement
-	(*Warrant)(nil),              // 115: parley.log.v1.Warrant
-	(*Trail)(nil),                // 116: parley.log.v1.Trail
-	(*Generation)(nil),           // 117: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 118: parley.log.v1.DeliveryTrace
+	(*SignOut)(nil),              // 68: parley.log.v1.SignOut
+	(*Invitation)(nil),           // 69: parley.log.v1.Invitation
+	(*InvitationMove)(nil),       // 70: parley.log.v1.InvitationMove
+	(*Joins)(nil),                // 71: parley.log.v1.Joins
+	(*InvitationChange)(nil),     // 72: parley.log.v1.InvitationChange
+	(*ReplicationBatch)(nil),     // 73: parley.log.v1.ReplicationBatch
+	(*Reconciliation)(nil),       // 74: parley.log.v1.Reconciliation
+	(*ReplicationItem)(nil),      // 75: parley.log.v1.ReplicationItem
+	(*LostEvents)(nil),           // 76: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 77: parley.log.v1.Conversation
+	(*Thread)(nil),               // 78: parley.log.v1.Thread
+	(*EventRef)(nil),             // 79: parley.log.v1.EventRef
+	(*Replica)(nil),              // 80: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 81: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 82: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 83: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 84: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 85: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 86: parley.log.v1.Pos
+	(*Place)(nil),                // 87: parley.log.v1.Place
+	(*Ban)(nil),                  // 88: parley.log.v1.Ban
+	(*Decision)(nil),             // 89: parley.log.v1.Decision
+	(*Horizon)(nil),              // 90: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 91: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 92: parley.log.v1.Zone
+	(*Imported)(nil),             // 93: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 94: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 95: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 96: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 97: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 98: parley.log.v1.Report
+	(*AddRecords)(nil),           // 99: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 100: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 101: parley.log.v1.Retention
+	(*Measurements)(nil),         // 102: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 103: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 104: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 105: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 106: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 107: parley.log.v1.Binding
+	(*Reservation)(nil),          // 108: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 109: parley.log.v1.LoginChange
+	(*Login)(nil),                // 110: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 111: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 112: parley.log.v1.Newcomers
+	(*Account)(nil),              // 113: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 114: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 115: parley.log.v1.Placement
+	(*Warrant)(nil),              // 116: parley.log.v1.Warrant
+	(*Trail)(nil),                // 117: parley.log.v1.Trail
+	(*Generation)(nil),           // 118: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 119: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	85,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	86,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	85,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	86,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
 	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
 	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	86,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	87,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	85,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	86,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	87,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	88,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	89,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	88,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	89,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	90,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	90,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	91,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	92,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	85,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	86,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	85,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	91,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	92,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	93,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	86,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	87,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	86,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	85,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
-	85,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	85,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	85,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	85,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	85,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	85,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	86,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	86,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	86,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	86,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	86,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	86,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	86,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	85,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	85,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	85,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	93,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	86,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	86,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	86,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	94,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	23,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
-	72,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
+	73,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	33,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	94,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	95,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	95,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	96,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	22,  // 44: parley.log.v1.Bootstrap.partition:type_name -> parley.log.v1.Partition
 	2,   // 45: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	47,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
 	47,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
 	48,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	96,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	97,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
 	47,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
 	47,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
 	51,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
@@ -9786,62 +9853,62 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	42,  // 56: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	43,  // 57: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	41,  // 58: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	97,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	98,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	99,  // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	97,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	98,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	99,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	100, // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	98,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	47,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	100, // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	101, // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	102, // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	103, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	104, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	105, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	101, // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	102, // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	103, // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	104, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	105, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	106, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	24,  // 70: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	106, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	106, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	107, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	107, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	108, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	109, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	107, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	107, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	108, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	108, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	109, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	110, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	13,  // 77: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	15,  // 78: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	47,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	47,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	47,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	110, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
-	70,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	111, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	111, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	71,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
+	112, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	29,  // 85: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	39,  // 86: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	30,  // 87: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	31,  // 88: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	32,  // 89: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	112, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	113, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	26,  // 91: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	26,  // 92: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	40,  // 93: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
 	54,  // 94: parley.log.v1.Command.put_profile:type_name -> parley.log.v1.Profile
 	56,  // 95: parley.log.v1.Command.change_profile:type_name -> parley.log.v1.ProfileChange
-	71,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
+	72,  // 96: parley.log.v1.Command.invitation:type_name -> parley.log.v1.InvitationChange
 	64,  // 97: parley.log.v1.Command.change_notifications:type_name -> parley.log.v1.NotificationChange
 	67,  // 98: parley.log.v1.Command.notices:type_name -> parley.log.v1.Notices
 	51,  // 99: parley.log.v1.Command.take_over_user:type_name -> parley.log.v1.UserHome
 	33,  // 100: parley.log.v1.Command.remove_region:type_name -> parley.log.v1.RemovedRegion
 	34,  // 101: parley.log.v1.Command.record_region:type_name -> parley.log.v1.RegionRecord
-	69,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
+	70,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
 	61,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
-	70,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	94,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	113, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	114, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	71,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
+	95,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	114, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	115, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	22,  // 108: parley.log.v1.Command.use_partition:type_name -> parley.log.v1.Partition
 	45,  // 109: parley.log.v1.Command.update_grace:type_name -> parley.log.v1.GraceUpdate
 	35,  // 110: parley.log.v1.Command.set_drain:type_name -> parley.log.v1.Drain
 	37,  // 111: parley.log.v1.Command.list_node:type_name -> parley.log.v1.ListedNode
 	25,  // 112: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	85,  // 113: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	115, // 114: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	86,  // 113: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	116, // 114: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
 	51,  // 115: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
 	51,  // 116: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
 	35,  // 117: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
@@ -9849,126 +9916,127 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	34,  // 119: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
 	33,  // 120: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
 	36,  // 121: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
-	85,  // 122: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	86,  // 122: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
 	10,  // 123: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	85,  // 124: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	86,  // 124: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
 	2,   // 125: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	85,  // 126: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	86,  // 126: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
 	6,   // 127: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	85,  // 128: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	91,  // 129: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	86,  // 128: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	92,  // 129: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
 	6,   // 130: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
 	6,   // 131: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
 	49,  // 132: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
 	50,  // 133: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
 	2,   // 134: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
 	2,   // 135: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	116, // 136: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	117, // 136: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
 	24,  // 137: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
 	54,  // 138: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	106, // 139: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	109, // 140: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	107, // 139: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	110, // 140: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
 	57,  // 141: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
 	26,  // 142: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	102, // 143: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	100, // 144: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	97,  // 145: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	99,  // 146: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	112, // 147: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	103, // 143: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	101, // 144: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	98,  // 145: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	100, // 146: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	113, // 147: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
 	67,  // 148: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	105, // 149: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	106, // 149: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
 	53,  // 150: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
 	34,  // 151: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
 	36,  // 152: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
-	85,  // 153: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	85,  // 154: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	93,  // 155: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	86,  // 153: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	86,  // 154: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	94,  // 155: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
 	55,  // 156: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
 	54,  // 157: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
 	55,  // 158: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
 	62,  // 159: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
 	63,  // 160: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
 	60,  // 161: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	93,  // 162: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	117, // 163: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	94,  // 162: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	118, // 163: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
 	58,  // 164: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
 	59,  // 165: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
 	59,  // 166: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	93,  // 167: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	85,  // 168: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	94,  // 167: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	86,  // 168: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
 	62,  // 169: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
 	63,  // 170: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
 	60,  // 171: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	85,  // 172: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	85,  // 173: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	85,  // 174: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	85,  // 175: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	86,  // 172: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	86,  // 173: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	86,  // 174: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	86,  // 175: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
 	66,  // 176: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
-	85,  // 177: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
-	85,  // 178: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
+	86,  // 177: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
+	86,  // 178: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
 	65,  // 179: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
 	65,  // 180: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
 	65,  // 181: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
 	65,  // 182: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	115, // 183: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	68,  // 184: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 185: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	68,  // 186: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 187: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 188: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	74,  // 189: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	73,  // 190: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 191: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	85,  // 192: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 193: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 194: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	75,  // 195: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 196: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	118, // 197: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 198: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	85,  // 199: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	85,  // 200: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	85,  // 201: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	79,  // 202: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	78,  // 203: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 204: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	85,  // 205: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	85,  // 206: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 207: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	90,  // 208: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	91,  // 209: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	92,  // 210: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	89,  // 211: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	44,  // 212: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	85,  // 213: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
-	85,  // 214: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 215: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 216: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	85,  // 217: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	85,  // 218: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 219: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	94,  // 220: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	95,  // 221: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 222: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	82,  // 223: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	96,  // 224: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	82,  // 225: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	84,  // 226: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 227: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 228: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	118, // 229: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 230: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 231: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	85,  // 232: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 233: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 234: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	90,  // 235: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	91,  // 236: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	237, // [237:237] is the sub-list for method output_type
-	237, // [237:237] is the sub-list for method input_type
-	237, // [237:237] is the sub-list for extension type_name
-	237, // [237:237] is the sub-list for extension extendee
-	0,   // [0:237] is the sub-list for field type_name
+	68,  // 183: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
+	116, // 184: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	69,  // 185: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 186: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	69,  // 187: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 188: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 189: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	75,  // 190: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	74,  // 191: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 192: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	86,  // 193: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 194: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 195: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	76,  // 196: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 197: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	119, // 198: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 199: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	86,  // 200: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	86,  // 201: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	86,  // 202: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	80,  // 203: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	79,  // 204: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 205: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	86,  // 206: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	86,  // 207: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 208: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	91,  // 209: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	92,  // 210: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	93,  // 211: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	90,  // 212: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	44,  // 213: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	86,  // 214: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	86,  // 215: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 216: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 217: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	86,  // 218: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	86,  // 219: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 220: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	95,  // 221: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	96,  // 222: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 223: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	83,  // 224: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	97,  // 225: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	83,  // 226: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	85,  // 227: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 228: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 229: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	119, // 230: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 231: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 232: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	86,  // 233: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 234: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 235: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	91,  // 236: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	92,  // 237: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	238, // [238:238] is the sub-list for method output_type
+	238, // [238:238] is the sub-list for method input_type
+	238, // [238:238] is the sub-list for extension type_name
+	238, // [238:238] is the sub-list for extension extendee
+	0,   // [0:238] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -10004,7 +10072,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   83,
+			NumMessages:   84,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

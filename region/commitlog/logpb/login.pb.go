@@ -316,13 +316,13 @@ type LoginChange struct {
 	Expect        []*LoginField          `protobuf:"bytes,3,rep,name=expect,proto3" json:"expect,omitempty"` // the names and stamps that it must have; 0 for a field that it lacks
 	Remove        []string               `protobuf:"bytes,4,rep,name=remove,proto3" json:"remove,omitempty"` // the beginnings of the names of the fields to remove
 	Set           []*LoginField          `protobuf:"bytes,5,rep,name=set,proto3" json:"set,omitempty"`
-	AtHome        bool                   `protobuf:"varint,6,opt,name=at_home,json=atHome,proto3" json:"at_home,omitempty"`       // only the user's home region may apply it
-	SignsOut      bool                   `protobuf:"varint,7,opt,name=signs_out,json=signsOut,proto3" json:"signs_out,omitempty"` // ends all devices but keeps_device
-	KeepsDevice   string                 `protobuf:"bytes,8,opt,name=keeps_device,json=keepsDevice,proto3" json:"keeps_device,omitempty"`
+	AtHome        bool                   `protobuf:"varint,6,opt,name=at_home,json=atHome,proto3" json:"at_home,omitempty"`               // only the user's home region may apply it
+	SignsOut      bool                   `protobuf:"varint,7,opt,name=signs_out,json=signsOut,proto3" json:"signs_out,omitempty"`         // ends all devices but keeps_device
+	KeepsDevice   string                 `protobuf:"bytes,8,opt,name=keeps_device,json=keepsDevice,proto3" json:"keeps_device,omitempty"` // only releases up to 1.3.0 set it
 	Erases        bool                   `protobuf:"varint,9,opt,name=erases,proto3" json:"erases,omitempty"`
 	Handle        []byte                 `protobuf:"bytes,10,opt,name=handle,proto3" json:"handle,omitempty"`                 // creates the login, provided that this region's reservation for claim still stands
 	Approver      string                 `protobuf:"bytes,2350,opt,name=approver,proto3" json:"approver,omitempty"`           // the device that has approved those in set; from version 5 on
-	Administrator string                 `protobuf:"bytes,2450,opt,name=administrator,proto3" json:"administrator,omitempty"` // who issues the links in set; from version 5 on
+	Administrator string                 `protobuf:"bytes,2450,opt,name=administrator,proto3" json:"administrator,omitempty"` // who issues the links in set, or whose link is redeemed; from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }

@@ -96,3 +96,12 @@ func (t *txn) endPastDeliveries(l *logpb.Login, current *logpb.Generation) error
 	t.recordDeletion()
 	return t.storeWithoutRevoked(x, former)
 }
+
+// announceSignOut adds the row by which package notify learns that this region has ended a user's generation. The
+// operator's webhook may deliver to devices of its own, which no revocation reaches.
+func (t *txn) announceSignOut(user string, stamp int64) error {
+	if t.version < versionAnnouncedSignOuts {
+		return nil
+	}
+	return t.addRow(&RecordChanged{&logpb.Notices{SignedOut: &logpb.SignOut{User: user, Stamp: stamp}}}, t.s.region)
+}

@@ -197,6 +197,11 @@ func (t *txn) writeLoginChange(l *logpb.Login, c *logpb.LoginChange) (Result, er
 		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
 	}
 
+	if c.GetSignsOut() {
+		if err := t.announceSignOut(l.GetUser(), stamp); err != nil {
+			return Result{}, err
+		}
+	}
 	return Result{}, t.mergeLogin(l)
 }
 

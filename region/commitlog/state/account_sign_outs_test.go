@@ -220,3 +220,23 @@ func TestEarlierEntriesTrackNoSignOuts(t *testing.T) {
 	require.NoError(t, err)
 	require.Nil(t, x.GetSpared())
 }
+
+func TestOnlyTheRegionThatSignsAUserOutAnnouncesIt(t *testing.T) {
+	announced := func(s *testRegion) (users []string) {
+		rows, _ := s.read(0, 1000, false)
+		for _, row := range rows {
+			if x, ok := row.Record().(*logpb.Notices); ok {
+				users = append(users, x.GetSignedOut().GetUser())
+			}
+		}
+		return users
+	}
+
+	for version, want := range map[uint32][]string{versionAnnouncedSignOuts - 1: nil, versionAnnouncedSignOuts: {"ann"}} {
+		rs, aa, bb := regionsWithPhone(t, version)
+		bb.revoke(&logpb.Revocation{User: "ann", Upto: 1})
+		rs.replicateAll(true)
+		require.Equal(t, want, announced(bb))
+		require.Empty(t, announced(aa))
+	}
+}

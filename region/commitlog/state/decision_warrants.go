@@ -111,6 +111,9 @@ func (t *txn) endVoidLinks(l *logpb.Login) error {
 			continue
 		case f.GetName() == FieldReset:
 			l.Erased = LatestLoginStamp(l)
+			if err := t.announceSignOut(l.GetUser(), l.GetErased()); err != nil {
+				return err
+			}
 		default:
 			l.Fields[i] = endedLink(f)
 		}

@@ -327,4 +327,6 @@ const (
 	// versionResetLinks is the first version in which an administrator's link records their generation, and in which
 	// its use needs their role too: see account_reset_links.go.
 	versionResetLinks = 11
+	// versionAnnouncedSignOuts is the first version with a row for each sign-out of all devices, for the webhook.
+	versionAnnouncedSignOuts = 11
 )

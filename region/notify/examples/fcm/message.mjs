@@ -10,6 +10,7 @@
  * @property {number} [count]
  * @property {boolean} [silent] it corrects the previous notification
  * @property {boolean} [read] it withdraws the previous notification
+ * @property {boolean} [signed_out] the user was signed out everywhere
  * @property {string} [message_key]
  * @property {string} [event]
  * @property {string} [thread]

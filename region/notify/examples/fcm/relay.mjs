@@ -31,6 +31,11 @@ const remember = (list, item) => [...list, item].slice(-REMEMBERED);
  */
 export async function relay(fcm, user, id, notification) {
   if (user.handled.includes(id)) return 204;
+  if (notification.signed_out) { // any of the devices may be a thief's
+    user.devices = [];
+    user.handled = remember(user.handled, id);
+    return 204;
+  }
 
   const { conv, count = 0, read } = notification;
   if (!isRing(notification)) {

@@ -360,6 +360,25 @@ test("a pinned room's messages alert once each, and the app gets a key for each"
   assert.deepEqual(pushes, ['alert tea/eu/1', 'recount tea/eu/1', 'alert tea/eu/2']);
 });
 
+test('signing out everywhere removes the devices, but not those that come before a retry', async () => {
+  const stolen = await addDevice('lea', 'stolen');
+  await call('lea', 'DELETE', '/sessions');
+  const isNotified = async (phone) => {
+    await post({ user: 'lea', conv: 'tea', message_key: randomUUID(), count: 1 });
+    return phone.android.splice(0).length > 0;
+  };
+  for (let attempt = 1; await isNotified(stolen); attempt++) {
+    assert.ok(attempt < 100, 'the phone still gets pushes');
+    await sleep(100);
+  }
+
+  const signOut = { user: 'lea', conv: 'none', read: true, signed_out: true };
+  await post(signOut, 'repeated');
+  const own = await addDevice('lea', 'own');
+  await post(signOut, 'repeated');
+  assert.ok(await isNotified(own));
+});
+
 test('the relay does not start without a service account', () => {
   const { status, stderr } = spawnSync(process.execPath, ['server.mjs'], { env: relayEnv, encoding: 'utf8' });
   assert.equal(status, 1);
