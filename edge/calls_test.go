@@ -1,6 +1,7 @@
 package edge
 
 import (
+	"context"
 	"strings"
 	"testing"
 	"time"
@@ -179,9 +180,11 @@ func TestCallsWorkWithoutAWebSocket(t *testing.T) {
 // testRelay issues credentials that name the user.
 type testRelay struct{ expires time.Time }
 
-func (r testRelay) Credentials(user string) ([]string, string, string, time.Time) {
+func (r testRelay) Credentials(user string, _ int64) ([]string, string, string, time.Time) {
 	return []string{"turn:127.0.0.1:3478"}, "for " + user, "password", r.expires
 }
+
+func (testRelay) IsRevoked(context.Context, string) (bool, error) { return false, nil }
 
 func (testRelay) IsForced() bool { return true }
 

@@ -55,6 +55,9 @@ func (s *Server) newGate(page http.Handler) *api.Gate {
 	if s.cfg.Export != nil {
 		routes = append(routes, api.ExportRoute(s.cfg.Export))
 	}
+	if s.cfg.CallRelay != nil {
+		routes = append(routes, relayTicketRoute(s.cfg.CallRelay))
+	}
 	if page != nil {
 		routes = append(routes, api.Route{
 			Pattern:     "/",

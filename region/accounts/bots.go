@@ -32,11 +32,7 @@ func (a *Accounts) Bot(ctx context.Context, user string) (*logpb.Bot, error) {
 // IsBotRevoked reports whether the token of a bot, created at a time in Unix milliseconds, has been revoked. A
 // suspension doesn't count.
 func (a *Accounts) IsBotRevoked(ctx context.Context, user string, created int64) (bool, error) {
-	x, err := a.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
-	if err != nil {
-		return false, fmt.Errorf("look up revocations: %w", err)
-	}
-	return x != nil && created/1000 <= x.GetUpto(), nil
+	return a.AreTokensRevoked(ctx, user, created/1000)
 }
 
 // NewBotTime returns the time of creation that a new bot with a name gets: now, or else just after the revocations of

@@ -98,6 +98,16 @@ func (a *Accounts) Revocations(ctx context.Context, user, tokenID string) ([]*lo
 	return found, nil
 }
 
+// AreTokensRevoked reports whether a revocation or a deactivation covers all tokens that a user was issued at a time,
+// in Unix seconds.
+func (a *Accounts) AreTokensRevoked(ctx context.Context, user string, issued int64) (bool, error) {
+	x, err := a.shards.OfUser(user).Revocation(ctx, &logpb.Revocation{User: user})
+	if err != nil {
+		return false, fmt.Errorf("look up revocations: %w", err)
+	}
+	return x.GetUpto() > 0 && issued <= x.GetUpto(), nil
+}
+
 // BotRevocations is Revocations for the token of a bot. It counts as revoked while the bot is suspended, and once a
 // person has taken its name.
 func (a *Accounts) BotRevocations(ctx context.Context, user string) ([]*logpb.Revocation, error) {

@@ -38,8 +38,10 @@ var signalPolicy = policy.Policy{
 // CallRelay is a TURN server that carries calls between clients that can't reach each other.
 type CallRelay interface {
 	// Credentials returns the relay's URLs, and credentials for a user. It must not block. Without URLs, there is no
-	// relay.
-	Credentials(user string) (urls []string, username, password string, expires time.Time)
+	// relay. issued is when the user's token was issued, in Unix seconds.
+	Credentials(user string, issued int64) (urls []string, username, password string, expires time.Time)
+	// IsRevoked reports whether the token behind credentials was revoked. ticket is the end of their username.
+	IsRevoked(ctx context.Context, ticket string) (bool, error)
 	// IsForced reports whether the operator wants all calls to use the relay.
 	IsForced() bool
 }
@@ -163,8 +165,13 @@ func getICE(_ context.Context, s *Session, f *wire.GetICE) (wire.ServerFrame, er
 		return ice, nil
 	}
 
+	token, err := s.Token.Latest()
+	if err != nil {
+		return nil, err
+	}
+
 	ice.RelayOnly = s.CallRelay.IsForced()
-	if urls, username, password, expires := s.CallRelay.Credentials(s.User); len(urls) > 0 {
+	if urls, username, password, expires := s.CallRelay.Credentials(s.User, token.Issued); len(urls) > 0 {
 		ice.Servers = []wire.ICEServer{{URLs: urls, Username: username, Credential: password}}
 		ice.Expires = expires.UnixMilli()
 	}

@@ -27,6 +27,12 @@ func allocateWith(t *testing.T, relay, secret string) error {
 	t.Helper()
 	username, password, err := pion.GenerateLongTermTURNRESTCredentials(secret, "alice", time.Hour)
 	require.NoError(t, err)
+	return allocateAs(t, relay, username, password)
+}
+
+// allocateAs asks a relay for an allocation.
+func allocateAs(t *testing.T, relay, username, password string) error {
+	t.Helper()
 	conn, err := net.Dial("tcp", relay)
 	require.NoError(t, err)
 	defer conn.Close()

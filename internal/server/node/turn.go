@@ -21,6 +21,9 @@ func turnPart(n *Node) part {
 				TLS:      n.loaded.edgeTLS(),
 				Metrics:  n.metrics.labeled,
 				Logger:   n.log,
+
+				URL:       n.cfg.Edge.Advertise,
+				IsRevoked: n.region.Accounts.AreTokensRevoked,
 			})
 			return err
 		},

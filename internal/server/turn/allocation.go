@@ -51,7 +51,13 @@ func (r *relay) AllocatePacketConn(request pion.AllocateListenerConfig) (net.Pac
 	if err != nil {
 		return nil, nil, err
 	}
-	a := &allocation{UDPConn: conn, relay: r, user: request.UserID, port: addrPortOf(conn.LocalAddr()).Port()}
+	a := &allocation{
+		UDPConn: conn,
+		relay:   r,
+		user:    pseudonymIn(request.UserID),
+		holder:  r.holders.find(request.UserID),
+		port:    addrPortOf(conn.LocalAddr()).Port(),
+	}
 	if err := r.add(a); err != nil {
 		return nil, nil, errors.Join(err, conn.Close())
 	}
@@ -94,10 +100,10 @@ func (r *relay) openPort() (*net.UDPConn, error) {
 }
 
 // isBelowQuota is pion's QuotaHandler. It gives the client the right error code; add has the last word.
-func (r *relay) isBelowQuota(user, _ string, _ net.Addr) bool {
+func (r *relay) isBelowQuota(userID, _ string, _ net.Addr) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return r.hasRoomFor(user)
+	return r.hasRoomFor(pseudonymIn(userID))
 }
 
 // hasRoomFor reports whether a user may have another allocation. The caller holds r.mu.
@@ -150,6 +156,7 @@ type allocation struct {
 	*net.UDPConn
 	relay     *relay
 	user      string
+	holder    *holder
 	port      uint16
 	quota     *quota
 	permitted sync.Map // of netip.Addr: the peers that the client has a permission for
@@ -208,6 +215,9 @@ func (a *allocation) ReadFrom(packet []byte) (int, net.Addr, error) {
 // admits decides about one packet, and charges it to the user.
 func (a *allocation) admits(peer netip.AddrPort, size int) bool {
 	why := a.relay.peers.refusal(peer, a.relay.rules().allowed)
+	if isRevoked, _ := a.holder.verdict(packetVerdictLife); isRevoked {
+		why = revokedToken
+	}
 	if why == "" && !a.quota.bytes.AllowN(time.Now(), size) {
 		why = tooManyBytes
 	}

@@ -10,6 +10,7 @@ type reason string
 
 const (
 	badCredentials     reason = "credentials"
+	revokedToken       reason = "revoked"
 	tcpAllocation      reason = "tcp"
 	privateAddress     reason = "private_address"
 	ownPort            reason = "own_port"
@@ -48,7 +49,7 @@ func newMetrics(registerer prometheus.Registerer) *metrics {
 	}
 
 	for _, why := range []reason{
-		badCredentials, tcpAllocation, privateAddress, ownPort, noPort,
+		badCredentials, revokedToken, tcpAllocation, privateAddress, ownPort, noPort,
 		tooManyAllocations, tooManyBytes, tooManyPermissions, tooManyConnections,
 	} {
 		m.refused[why] = refused.WithLabelValues(string(why))

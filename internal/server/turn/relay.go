@@ -14,6 +14,7 @@ import (
 	"sync"
 
 	"github.com/pion/logging"
+	"github.com/pion/stun/v4"
 	pion "github.com/pion/turn/v5"
 	"golang.org/x/time/rate"
 )
@@ -36,6 +37,7 @@ type relay struct {
 	local   netip.Addr     // the address at which one allocation reaches another
 	streams []net.Listener // TCP, and TLS if configured
 	clients *connections
+	holders *holders
 	server  *pion.Server
 	metrics *metrics
 	log     *slog.Logger
@@ -67,6 +69,7 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 	}
 	r.metrics.ports.Set(float64(peers.ports()))
 	r.clients = newConnections(peers.ports(), r.metrics)
+	r.holders = &holders{rules: rules, ask: askerFor(c), byID: make(map[string]*holder)}
 
 	udp, err := r.listen(ctx, c)
 	if err != nil {
@@ -83,7 +86,7 @@ func startRelay(ctx context.Context, c Config, rules func() *rules) (*relay, err
 			OnPermissionCreated: r.onPermission(true), OnPermissionDeleted: r.onPermission(false),
 		},
 		PacketConnConfigs: []pion.PacketConnConfig{
-			{PacketConn: udp, RelayAddressGenerator: r, PermissionHandler: r.permits},
+			{PacketConn: vettingListener{udp, r.holders}, RelayAddressGenerator: r, PermissionHandler: r.permits},
 		},
 	}
 	for _, l := range r.streams {
@@ -138,15 +141,28 @@ func (r *relay) listen(ctx context.Context, c Config) (net.PacketConn, error) {
 	return udp, nil
 }
 
-// authenticator checks credentials against the current secret.
+// authenticator checks credentials against the current secret, and that their token isn't known to be revoked.
 func (r *relay) authenticator() pion.AuthHandler {
 	log := silent.NewLogger("turn")
 	return func(request *pion.RequestAttributes) (user string, key []byte, ok bool) {
 		user, key, ok = pion.LongTermTURNRESTAuthHandler(r.rules().secret, log)(request)
 		if !ok {
 			r.metrics.refuse(badCredentials)
+			return "", nil, false
 		}
-		return user, key, ok
+
+		h := r.holders.of(request.Username)
+		if h == nil {
+			return user, key, true
+		}
+		if _, isStream := request.SrcAddr.(*net.TCPAddr); isStream && request.Method == stun.MethodAllocate {
+			h.awaitVerdict() // the connection has a goroutine of its own
+		}
+		if isRevoked, _ := h.verdict(packetVerdictLife); isRevoked {
+			r.metrics.refuse(revokedToken)
+			return "", nil, false
+		}
+		return h.id, key, true
 	}
 }
 

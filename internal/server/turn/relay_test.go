@@ -79,7 +79,7 @@ func newClient(t testing.TB, conn net.PacketConn, server, username, password str
 // connect returns a client of a user, over udp or tcp.
 func connect(t testing.TB, s *Service, user, network string) *pion.Client {
 	t.Helper()
-	_, username, password, _ := s.Credentials(user)
+	_, username, password, _ := s.Credentials(user, 1)
 	if network == "tcp" {
 		return newClient(t, pion.NewSTUNConn(tcpSocket(t, endpoint(s, "tcp"))), endpoint(s, "tcp"), username, password)
 	}
@@ -150,7 +150,7 @@ func TestClientsConnectWithTLS(t *testing.T) {
 	trust := &tls.Config{ServerName: "example.com", RootCAs: x509.NewCertPool(), MinVersion: tls.VersionTLS12}
 	trust.RootCAs.AddCert(web.Certificate())
 	address := s.relay.streams[1].Addr().String()
-	_, username, password, _ := s.Credentials("alice")
+	_, username, password, _ := s.Credentials("alice", 1)
 	secure := newClient(t, pion.NewSTUNConn(tls.Client(tcpSocket(t, address), trust)), address, username, password)
 	alice, bob := pair(t, secure, connect(t, s, "bob", "udp"))
 	pass(t, alice, bob, "hello")
@@ -222,7 +222,7 @@ func TestTCPAllocationsAreRefused(t *testing.T) {
 func TestCredentials(t *testing.T) {
 	s := start(t, nil)
 	edge := start(t, func(c *Config) { c.Settings.Listen, c.Settings.URLs = "", []string{"turn:relay.example.net"} })
-	urls, username, password, expires := edge.Credentials("alice")
+	urls, username, password, expires := edge.Credentials("alice", 1)
 	assert.Equal(t, []string{"turn:relay.example.net"}, urls)
 	assert.NotContains(t, username, "alice")
 	assert.Greater(t, time.Until(expires), 23*time.Hour)
@@ -230,14 +230,14 @@ func TestCredentials(t *testing.T) {
 
 	expired, itsPassword, err := pion.GenerateLongTermTURNRESTCredentials(testSecret, "alice", -time.Minute)
 	require.NoError(t, err)
-	_, stranger, theirPassword, _ := start(t, func(c *Config) { c.Secret = "" }).Credentials("alice")
+	_, stranger, theirPassword, _ := start(t, func(c *Config) { c.Secret = "" }).Credentials("alice", 1)
 	for _, wrong := range [][2]string{{expired, itsPassword}, {stranger, theirPassword}, {username, "guess"}} {
 		_, err := newClient(t, udpSocket(t), endpoint(s, "udp"), wrong[0], wrong[1]).Allocate()
 		require.ErrorContains(t, err, "401")
 	}
 	assert.Equal(t, 3, refused(s, badCredentials))
 
-	urls, _, password, _ = start(t, func(c *Config) { c.Settings.Listen = "" }).Credentials("alice")
+	urls, _, password, _ = start(t, func(c *Config) { c.Settings.Listen = "" }).Credentials("alice", 1)
 	assert.Empty(t, urls)
 	assert.Empty(t, password)
 }
