@@ -51,7 +51,14 @@ func (s *Server) Authenticate(ctx context.Context, token string) (api.Caller, *w
 		return s.requests.AdmitRoute(route, p, identity.Role, scope, limit)
 	}
 
+	c.IsRevoked = func(ctx context.Context) bool { return s.verifier.HasEnded(ctx, token, identity) }
+
 	return c, nil
+}
+
+// StopWhen returns a response whose writes fail once hasLostAccess reports true. It is for Config.Admin.
+func StopWhen(w http.ResponseWriter, hasLostAccess func() bool) http.ResponseWriter {
+	return api.StopWhen(w, hasLostAccess)
 }
 
 // WriteError responds with an error of the HTTP API. It is for Config.Admin and Config.Export.

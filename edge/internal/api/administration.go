@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
+	"github.com/parley-chat/parley/edge/wire"
 )
 
 // AdminPrefix begins the paths of the administration API.
@@ -29,6 +30,14 @@ func AdminRoutes(admin AdminFunc) []Route {
 
 	serve := func(w http.ResponseWriter, r *http.Request) {
 		c := callOf(r)
+		if c.isRevoked(r.Context()) { // a thief can hold the body back until then
+			writeError(w, &wire.Error{Code: wire.CodeUnauthenticated, Message: "Authorization: token was revoked"})
+			return
+		}
+		if r.URL.Path == AdminPrefix+"/export" {
+			w = stopWhenRevoked(w, r) // other commands may revoke the caller's own token, and still owe a response
+		}
+
 		if c.isService {
 			r = r.Clone(r.Context())
 			r.Header.Set("Parley-Exact-User", "true")

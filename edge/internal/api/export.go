@@ -11,6 +11,7 @@ type ExportFunc = func(w http.ResponseWriter, r *http.Request, user string)
 
 // ExportRoute returns the route by which people download their own data.
 func ExportRoute(export ExportFunc) Route {
+	serve := func(w http.ResponseWriter, r *http.Request) { export(stopWhenRevoked(w, r), r, callOf(r).user) }
 	return Route{
 		Pattern: "GET /v1/export",
 		Policy: policy.Policy{
@@ -22,7 +23,7 @@ func ExportRoute(export ExportFunc) Route {
 			Body:     policy.NoBody,
 			Deadline: requestTimeout,
 		},
-		Serve:        func(w http.ResponseWriter, r *http.Request) { export(w, r, callOf(r).user) },
+		Serve:        serve,
 		IsLongLived:  true,
 		checksOrigin: true,
 	}

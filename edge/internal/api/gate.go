@@ -52,7 +52,9 @@ type call struct {
 	holder string // see Caller; not set with policy.ByFrame
 	body   []byte
 
-	isService bool // see Caller; not set with policy.ByFrame
+	// See Caller. These are not set with policy.ByFrame.
+	isService bool
+	isRevoked func(context.Context) bool
 }
 
 type callKey struct{}
@@ -173,6 +175,7 @@ func (h *handler) authorize(ctx context.Context, route *Route, r *http.Request, 
 	c.user = caller.User
 	c.holder = caller.Holder
 	c.isService = caller.IsService
+	c.isRevoked = caller.IsRevoked
 	return caller.Admit(route.Pattern, route.Policy)
 }
 

@@ -61,6 +61,8 @@ type Caller struct {
 	IsService bool
 	// Admit returns an error if the caller may not send a request now. Otherwise it charges the caller's rate limits.
 	Admit func(route string, p policy.Policy) *wire.Error
+	// IsRevoked reports whether the token is known to have become invalid since, other than by expiring.
+	IsRevoked func(ctx context.Context) bool
 }
 
 // Conn is the client's end of a connection. Its methods are safe for concurrent use.

@@ -3,6 +3,7 @@ package tokens
 import (
 	"context"
 	"crypto/sha256"
+	"errors"
 	"sync"
 	"time"
 
@@ -63,6 +64,20 @@ func (v *Verifier) VerifyCached(ctx context.Context, token string) (auth.Identit
 	}
 	c.all[hash] = &cachedToken{identity: identity, scope: scope, validity: validity, usedAt: now}
 	return identity, scope, nil
+}
+
+// HasEnded reports whether a token that VerifyCached has accepted is known to have become invalid since. Its expiry
+// doesn't count, because a request that is in progress may finish.
+func (v *Verifier) HasEnded(ctx context.Context, token string, identity auth.Identity) bool {
+	ctx, cancel := context.WithTimeout(ctx, policy.Timeout)
+	defer cancel()
+
+	_, _, err := v.VerifyCached(ctx, token)
+	if errors.Is(err, auth.ErrExpired) {
+		identity.Expires = v.now().Add(time.Hour) // or the registry would drop it during the check
+		err = v.CheckNotRevoked(ctx, identity)
+	}
+	return IsRejection(err)
 }
 
 // ForgetCached evicts the tokens that have been unused for the given time, so that their next use is checked again.

@@ -76,11 +76,16 @@ func (b *Backend) export(w http.ResponseWriter, r *http.Request) {
 }
 
 // serveAdministratorsExport serves exportRoute on the client port. Unlike other commands, it has no time limit and ends
-// with its client. It also takes a GET request, because a browser streams only those to disk.
+// with its client or their role. It also takes a GET request, because a browser streams only those to disk.
 func (b *Backend) serveAdministratorsExport(w http.ResponseWriter, r *http.Request, body []byte) {
 	if query := r.URL.Query(); r.Method != http.MethodPost {
 		body, _ = json.Marshal(exporter.Request{User: query.Get("user"), Room: query.Get("room")}) // strings can't fail
 	}
+
+	w = edge.StopWhen(w, func() bool {
+		err := b.checkAdministrator(r.Context(), callerOf(r.Context()).name)
+		return err != nil && problem.Of(err).Code == wire.CodeForbidden // an outage doesn't end it
+	})
 	serve := func(w http.ResponseWriter, r *http.Request) { exportRoute.serve(b, w, r, body) }
 	logCommand(b.Logger, http.HandlerFunc(serve), w, r, body)
 }
