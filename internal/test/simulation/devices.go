@@ -52,7 +52,9 @@ var deviceVerbs = []verb{
 		c.sets(no, signedIn(c.arg(1)))
 		return c.overHTTP(http.MethodDelete, "/v1/account/devices/"+claims.ID, c.devices[c.arg(0)].token, nil, nil)
 	}},
-	{"password", topicDevices, 1, byAccount, args(argDevice, argWord), changePassword},
+	{"password", topicDevices, 1, byAccount, args(argDevice, argWord, argNewDevice), func(c *call) error {
+		return c.changePassword(http.MethodPut, "/v1/account/password")
+	}},
 	{"first-password", topicDevices, 1, byAccount, nil, tryFirstPassword},
 }
 
@@ -101,8 +103,9 @@ func signInTerminal(c *call) error {
 	return c.startsSession(browser.user, "/v1/terminal/token", object{"code": approval.Code, "verifier": verifier})
 }
 
-// changePassword signs out all devices but the device that sends the request.
-func changePassword(c *call) error {
+// changePassword sends a request that replaces the password and all sessions. The device that sends it gets a new one,
+// which counts as another device. Its former token stands for a copy, and must stop working.
+func (c *call) changePassword(method, path string) error {
 	d, password := c.devices[c.arg(0)], passwordFor(c.arg(1))
 	var proof struct{ Proof string }
 	old := object{"password": c.passwords[d.user]}
@@ -113,12 +116,16 @@ func changePassword(c *call) error {
 	c.scope = everywhere
 	c.uses(active(d.user), signedIn(c.arg(0)))
 	c.signsOutAll(d.user)
-	c.effects = slices.DeleteFunc(c.effects, func(e effect) bool { return e.fact == signedIn(c.arg(0)) })
+	c.sets(yes, signedIn(c.arg(2)))
 
 	header := bearer(d.token)
 	header.Set("Parley-Proof", proof.Proof)
-	err := c.overHTTPWith(http.MethodPut, "/v1/account/password", header, object{"password": password}, nil)
+	var session struct{ Token string }
+	err := c.overHTTPWith(method, path, header, object{"password": password, "token": true}, &session)
 	if err == nil {
+		if session.Token != "" { // an outage may have prevented a new session
+			c.devices[c.arg(2)] = device{user: d.user, token: session.Token}
+		}
 		c.passwords[d.user] = password
 		c.passwordChanges[d.user] = cmp.Or(c.passwordChanges[d.user], c.decision)
 	}

@@ -53,6 +53,7 @@ func Draw(seed uint64, hasDatabase bool) *Scenario {
 	d.drawDatabaseLayout(seed)
 	d.drawGrace(seed)
 	d.drawDrains(seed)
+	d.drawResetLinks(seed)
 	return d.s
 }
 

@@ -15,8 +15,8 @@ import (
 // works is the fact that says whether the foothold in its item still gives access.
 const works factKind = "works"
 
-// foothold is access that doesn't depend on its user's sessions: a bot's token, an invitation, or a token that someone
-// has kept.
+// foothold is access that doesn't depend on its user's sessions: a bot's token, an invitation, a reset link, or a token
+// that someone has kept.
 type foothold struct {
 	// setUp is the request with which the user has created it. It is nil for a kept token.
 	setUp *decision

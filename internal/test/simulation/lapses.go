@@ -8,6 +8,9 @@ import "slices"
 
 // expect returns the value that a fact must have, or false if more than one value would be correct.
 func (r *run) expect(a *authority, f fact) (verdict, bool) {
+	if f.kind == resets {
+		return r.expectOfResetLink(a, f)
+	}
 	if x := r.revocationOf(a, f); x != nil {
 		return verdict{value: no, because: x, despite: concurrentRace}, true
 	}

@@ -127,7 +127,7 @@ func (r *run) checkValue(a *authority, f fact, witness, value string) []Violatio
 		return nil
 	}
 	promise := decisionsStand
-	if v.value == no && (f.kind.isRight() || f.kind == works) {
+	if v.value == no && (f.kind.isRight() || f.kind == works || f.kind == resets) {
 		promise = restrictionsWin
 	}
 	detail := fmt.Sprintf("%s sees %q as %q, want %q%s", witness, f, value, v.value, v.explain())

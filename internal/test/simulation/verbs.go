@@ -40,6 +40,8 @@ const (
 	topicStalls     topic = "stalls"    // see drawStalls
 	topicScripted   topic = "scripted"  // see scriptedVerbs
 
+	topicResetLinks topic = "reset links" // see drawResetLinks
+
 	topicNetwork   topic = "network"
 	topicRestarts  topic = "restarts"
 	topicClocks    topic = "clocks"
@@ -52,7 +54,7 @@ const (
 // verbs lists all verbs.
 var verbs = slices.Concat(
 	messageVerbs, personalVerbs, roomVerbs, adminVerbs, deviceVerbs, nameVerbs, homeVerbs, travelVerbs, faultVerbs,
-	databaseVerbs, stallVerbs, drainVerbs, scriptedVerbs)
+	databaseVerbs, stallVerbs, drainVerbs, resetLinkVerbs, scriptedVerbs)
 
 func findVerb(name string) *verb {
 	if i := slices.IndexFunc(verbs, func(v verb) bool { return v.name == name }); i >= 0 {
