@@ -1465,7 +1465,7 @@ paths:
     get:
       operationId: openFile
       summary: Get a file's download URL
-      description: Only members of the conversation can request the URL. The URL changes weekly, works without a token for one to two weeks, and can be served through a CDN unless the room is pinned to a zone.
+      description: Only members of the conversation can request the URL. It changes weekly, and works without a token for one to two weeks. It stops earlier if the user loses access to the file, or is signed out everywhere. If the region has a CDN, all members share a URL that always lasts until it expires, unless the room is pinned to a zone.
       tags: [files]
       parameters:
         - { name: redirect, in: query, description: Set to `false` to get the URL in the response body instead of a redirect, schema: { type: boolean, default: true } }

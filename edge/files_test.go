@@ -20,6 +20,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/transport/rpc"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/job"
@@ -98,7 +99,7 @@ func photo(t testing.TB) string {
 	return out.String()
 }
 
-// An interrupted upload continues. Members can open the file, by a URL that a CDN can keep, until its message is deleted.
+// An interrupted upload continues. Members can open the file, by a URL that needs no token, until its message is deleted.
 func TestFileIsSentOpenedAndDeleted(t *testing.T) {
 	n, dir := startWithFiles(t)
 	ben, _ := n.connect("ben")
@@ -152,6 +153,41 @@ func TestFileIsSentOpenedAndDeleted(t *testing.T) {
 	}, time.Minute, 10*time.Millisecond)
 }
 
+func TestMembersShareTheURLOfACDN(t *testing.T) {
+	withFiles, stop := filesIn(t, t.TempDir())
+	n := start(t, func(c *Config) { withFiles(c); c.FilesURL = "https://cdn.example.net" })
+	t.Cleanup(stop)
+	ben, _ := n.connect("ben")
+	ann, _ := n.connect("ann")
+	conv, by := ann.room(ben), n.apiUser("ann")
+	id := by.upload("a.txt", "", "north")
+	ann.send(&wire.Send{ID: 90, Conv: conv, Key: "k", Kind: event.KindMessage, Files: []string{id}})
+	answer[*wire.Sent](ann, 90)
+
+	ask := "/v1/conversations/" + conv.String() + "/files/" + id + "?redirect=false"
+	url := by.must("GET", ask, "")["url"].(string)
+	require.Equal(t, url, n.apiUser("ben").must("GET", ask, "")["url"])
+	resp, body := by.tus("GET", strings.TrimPrefix(url, "https://cdn.example.net"), "")
+	require.Equal(t, "north", body)
+	require.Regexp(t, `^public, max-age=\d+, immutable$`, resp.Header.Get("Cache-Control"))
+}
+
+func TestFileURLOfABotEndsWithItsToken(t *testing.T) {
+	n, _ := startWithFiles(t)
+	n.connect("ann")
+	bot := n.apiUser("ann").bot(`{"name":"scans"}`)
+	id := bot.upload("a.txt", "", "north")
+	bot.must("POST", "/v1/conversations/@Ann/messages", `{"files":[{"id":"`+id+`"}]}`)
+	url := bot.must("GET", "/v1/conversations/@Ann/files/"+id+"?redirect=false", "")["url"].(string)
+	_, body := bot.tus("GET", url, "")
+	require.Equal(t, "north", body)
+
+	revocation := &logpb.Revocation{User: "ann:scans", Upto: time.Now().Unix()}
+	require.NoError(t, n.server.region.Accounts.Revoke(t.Context(), revocation))
+	resp, _ := bot.tus("GET", url, "")
+	require.Equal(t, http.StatusNotFound, resp.StatusCode)
+}
+
 // A thumbnail needs the signature of its file, and goes with it although the node has cached it.
 func TestThumbnailIsServedWhileItsFileIs(t *testing.T) {
 	n, _ := startWithFiles(t)
@@ -178,10 +214,6 @@ func TestThumbnailIsServedWhileItsFileIs(t *testing.T) {
 	require.Equal(t, photo(t), body)
 	resp, _ = by.tus("GET", signed(large)+"0/thumbnail", "")
 	require.Equal(t, http.StatusNotFound, resp.StatusCode)
-	private, _, err := n.server.cfg.Files.PrivatePath(t.Context(), large)
-	require.NoError(t, err)
-	resp, _ = by.tus("GET", private+"/thumbnail", "")
-	require.Equal(t, "private, no-store", resp.Header.Get("Cache-Control"))
 
 	ann.send(&wire.Send{ID: 91, Conv: conv, Key: "d", Kind: event.KindDelete, Ref: sent.ID})
 	answer[*wire.Sent](ann, 91)

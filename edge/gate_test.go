@@ -140,7 +140,7 @@ func TestStalledDownloadsEnd(t *testing.T) {
 		ann, _ := n.connect("ann")
 		ann.send(&wire.Send{ID: 100, Conv: ann.room(), Key: "k", Kind: event.KindMessage, Files: []string{u.File.ID}})
 		answer[*wire.Sent](ann, 100)
-		path, _, err := n.server.cfg.Files.SignedPath(t.Context(), u.File.ID)
+		path, _, err := n.server.cfg.Files.SharedPath(t.Context(), u.File.ID)
 		require.NoError(t, err)
 
 		for ranges, want := range map[int]int{8: http.StatusPartialContent, 9: http.StatusOK} {

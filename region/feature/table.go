@@ -2,9 +2,10 @@ package feature
 
 import "github.com/parley-chat/parley/region/commitlog/state"
 
-// This file declares the features that came after state.MinVersion, each with its constant from package state:
-//
-//	var Polls = New("polls", state.VersionPolls, AllRegions)
+// This file declares the features that came after state.MinVersion, each with its constant from package state.
+
+// PersonalURLs lets the URL of a file end with its user's access.
+var PersonalURLs = New("personal file URLs", state.VersionPersonalURLs, ThisRegion)
 
 // RoomSettings returns the feature that the room settings with these texts need.
 func RoomSettings(texts ...string) Feature {

@@ -32,7 +32,7 @@ func TestAnotherInstallationCannotUseTheBucket(t *testing.T) {
 			return err
 		},
 		"sign": func(t *testing.T, staging *site, id string) error {
-			_, _, err := staging.SignedPath(t.Context(), id)
+			_, _, err := staging.SharedPath(t.Context(), id)
 			return err
 		},
 		"upload": func(t *testing.T, staging *site, _ string) error {
@@ -178,7 +178,7 @@ func (c *claimant) start(b Bucket) {
 func (c *claimant) requireUses(after time.Duration, want bool) {
 	c.t.Helper()
 	time.Sleep(after) // virtual time
-	_, _, err := c.SignedPath(c.t.Context(), "us-east.1")
+	_, _, err := c.SharedPath(c.t.Context(), "us-east.1")
 	c.CheckWritable(c.t.Context())
 	if want {
 		require.NoError(c.t, errors.Join(err, c.WriteProblem()))
@@ -227,7 +227,7 @@ func TestRegionThatStartsOverGetsItsBucket(t *testing.T) {
 			lost.stop()
 			lost.skew = skew
 			lost.start(b)
-			signed, _, err := lost.SignedPath(t.Context(), "us-east.1")
+			signed, _, err := lost.SharedPath(t.Context(), "us-east.1")
 			require.NoError(t, err)
 
 			for range 2 {

@@ -42,6 +42,7 @@
 //     verifies all of a file before it confirms it.
 //   - A rotation replaces one object at a time, and brings no removed file back (see rotate.go). A region never
 //     confirms a file that a rotation is about to remove.
+//   - A personal URL works only while its user may open the file, and hasn't been signed out since (see holder.go).
 //   - Thumbnails are never stored. A node serves one only while it can open the file.
 //
 // # Which regions keep a file
@@ -56,8 +57,8 @@
 //
 // # Left to others
 //
-// The log knows which messages use a file, and which files were deleted. Package edge checks whether a user may send or
-// open a file.
+// The log knows which messages use a file, and which files were deleted. Package edge checks whether a user may send a
+// file, or get its URL.
 //
 // # Edge cases and reasons
 //

@@ -220,7 +220,7 @@ func TestRotationMigratesFilesThatLookEncrypted(t *testing.T) {
 		}
 		putRaw(t, b, copyDir+"eu-west.orphan", secretText(300))
 		const id = "us-east.1"
-		early, _, err := other.SignedPath(t.Context(), id)
+		early, _, err := other.SharedPath(t.Context(), id)
 		require.NoError(t, err)
 		exposed := rawObject(t, b, markerName)
 
@@ -242,7 +242,7 @@ func TestRotationMigratesFilesThatLookEncrypted(t *testing.T) {
 			requireEncrypted(t, b, keys[0], 7)
 			_, err = newEncrypted(t, b, 3).BucketID(t.Context())
 			require.ErrorIs(t, err, keyring.ErrMissingKey)
-			late, _, err := f.SignedPath(t.Context(), id)
+			late, _, err := f.SharedPath(t.Context(), id)
 			require.NoError(t, err)
 			require.NotEqual(t, early, late)
 			for _, signed := range []string{early, late} {
@@ -253,7 +253,7 @@ func TestRotationMigratesFilesThatLookEncrypted(t *testing.T) {
 
 		later := func() time.Time { return time.Now().Add(2 * urlPeriod) }
 		putRaw(t, elsewhere, markerName, exposed)
-		signed, _, err := newFiles(t, elsewhere, later).SignedPath(t.Context(), id)
+		signed, _, err := newFiles(t, elsewhere, later).SharedPath(t.Context(), id)
 		require.NoError(t, err)
 		_, err = f.CheckSignature(t.Context(), id, path.Base(signed))
 		require.ErrorIs(t, err, ErrNotFound, "the key that was stored as plaintext signs no later URL")

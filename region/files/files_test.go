@@ -156,7 +156,7 @@ func TestUploadContinuesOnAnotherNode(t *testing.T) {
 		other, err := second.BucketID(t.Context())
 		require.NoError(t, err)
 		require.Equal(t, one, other)
-		path, _, err := first.SignedPath(t.Context(), u.File.ID)
+		path, _, err := first.SharedPath(t.Context(), u.File.ID)
 		require.NoError(t, err)
 		_, err = second.CheckSignature(t.Context(), u.File.ID, path[strings.LastIndex(path, "/")+1:])
 		require.NoError(t, err)

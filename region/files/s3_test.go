@@ -17,7 +17,7 @@ func TestFilesInOtherObjectStores(t *testing.T) {
 		first, second := newFiles(t, NewS3(store.Bucket(t)), nil), newFiles(t, NewS3(store.Bucket(t)), nil)
 		u, err := upload(t, first, "a", "", []byte("hello"))
 		require.NoError(t, err)
-		signed, _, err := first.SignedPath(t.Context(), u.File.ID)
+		signed, _, err := first.SharedPath(t.Context(), u.File.ID)
 		require.NoError(t, err)
 		_, err = second.CheckSignature(t.Context(), u.File.ID, path.Base(signed))
 		require.NoError(t, err)

@@ -155,7 +155,11 @@ func (s *service) Used(ctx context.Context, q *filespb.UsedRequest) (*filespb.Us
 		return &filespb.UsedReply{}, nil // no message can have it
 	}
 
-	err = s.files.checkUse(ctx, conv, q.GetId(), q.GetAskedRegions())
+	if q.GetMember() != "" {
+		err = s.files.checkMemberUse(ctx, conv, q.GetId(), q.GetMember())
+	} else {
+		err = s.files.checkUse(ctx, conv, q.GetId(), q.GetAskedRegions())
+	}
 	if errors.Is(err, ErrNotFound) {
 		return &filespb.UsedReply{}, nil
 	}

@@ -28,7 +28,7 @@ const (
 	maxRanges = 8
 )
 
-// downloads bounds the files that are open for clients. A signed URL names no user, so each address may use a quarter
+// downloads bounds the files that are open for clients. A download has no token, so each address may use a quarter
 // of the slots. Many users can share an address, for example behind a CDN: stalled downloads therefore yield to waiting
 // ones.
 type downloads struct {

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,7 +38,7 @@ func refusalOf(err error) *wire.Error {
 	case errors.Is(err, files.ErrNotFound):
 		return &wire.Error{
 			Code:    wire.CodeNotFound,
-			Message: "file: not found, or its URL has expired: request a new URL",
+			Message: "file: not found, or its URL is no longer valid: request a new URL",
 		}
 	case errors.Is(err, files.ErrRefused):
 		return &wire.Error{
@@ -77,9 +78,8 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	ctx := r.Context()
+	all := make(frameFields)
 	_, failure := h.withSession(r, wire.TypeFile, func(s *tokenSession) (answer, *wire.Error) {
-		all := make(frameFields)
 		if failure := pathFields(r, all, s.user); failure != nil {
 			return answer{}, failure
 		}
@@ -91,13 +91,7 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	sign := h.files.SignedPath
-	base := h.files.URL
-	if conv, err := event.ParseConv(r.PathValue("conv")); err == nil && conv.IsPinned() {
-		sign = h.files.PrivatePath
-		base = "" // a CDN would store the file outside the room's zone
-	}
-	path, expires, err := sign(ctx, r.PathValue("id"))
+	url, expires, err := h.files.signURL(r.Context(), r.PathValue("id"), all["conv"], callOf(r).user)
 	if err != nil {
 		writeError(w, refusalOf(err))
 		return
@@ -107,14 +101,29 @@ func (h *handler) serveFileURL(w http.ResponseWriter, r *http.Request) {
 		body, _ := json.Marshal(struct {
 			URL     string `json:"url"`
 			Expires int64  `json:"expires"`
-		}{base + path, expires.UnixMilli()}) // only plain fields
+		}{url, expires.UnixMilli()}) // only plain fields
 		write(w, "application/json", http.StatusOK, body)
 		return
 	}
 
 	w.Header().Set("Cache-Control", "no-store")
-	w.Header().Set("Location", base+path)
+	w.Header().Set("Location", url)
 	w.WriteHeader(http.StatusFound)
+}
+
+// signURL returns the URL of a file for a member of its conversation. convField is that of the frame that has
+// checked their access, in which a path such as "@bob" has become an ID.
+func (f Files) signURL(ctx context.Context, id string, convField []byte, user string) (string, time.Time, error) {
+	conv, err := event.ParseConv(string(bytes.Trim(convField, `"`)))
+	if err != nil {
+		return "", time.Time{}, err
+	}
+
+	if f.URL == "" || conv.IsPinned() { // a CDN would store the file outside the room's zone
+		return f.PersonalPath(ctx, id, conv, user)
+	}
+	path, expires, err := f.SharedPath(ctx, id)
+	return f.URL + path, expires, err
 }
 
 // filePolicy is the Content-Security-Policy of downloads, which only allows playback. A browser opens audio and video
@@ -130,7 +139,7 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	}
 
 	id := r.PathValue("id")
-	expires, err := h.files.CheckSignature(r.Context(), id, r.PathValue("signature"))
+	permit, err := h.files.CheckSignature(r.Context(), id, r.PathValue("signature"))
 	if err != nil {
 		writeError(w, refusalOf(err))
 		return
@@ -146,6 +155,11 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer download.end()
+
+	if err := h.files.CheckHolder(r.Context(), permit); err != nil { // the slot bounds its queries
+		writeError(w, refusalOf(err))
+		return
+	}
 
 	file, content, err := h.files.Open(r.Context(), id)
 	if errors.Is(err, files.ErrNotFound) { // a new URL wouldn't help
@@ -163,7 +177,6 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 
 	var body io.ReadSeeker = content
 	etag := id
-	isCacheable := !files.IsPrivate(r.PathValue("signature"))
 	if strings.HasSuffix(r.Pattern, "/thumbnail") {
 		ctx, stop := download.optionalWait(r.Context())
 		small, err := h.files.Thumbnail(ctx, download.address, file, content)
@@ -173,7 +186,7 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 		if err != nil { // serve the original instead, but don't let it be cached as the thumbnail
-			isCacheable = false
+			permit.IsCacheable = false
 		} else if small != nil {
 			body = bytes.NewReader(small)
 			etag = id + "-thumbnail"
@@ -190,14 +203,24 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	header.Set("Content-Disposition", disposition)
 	header.Set("Content-Security-Policy", filePolicy)
 	header.Set("X-Content-Type-Options", "nosniff")
-	header.Set("Cache-Control", fmt.Sprintf("public, max-age=%d, immutable", int(time.Until(expires).Seconds())))
-	if !isCacheable {
-		header.Set("Cache-Control", "private, no-store")
-	}
+	header.Set("Cache-Control", cacheControl(permit))
 	header.Set("ETag", strconv.Quote(etag))
 
 	if strings.Count(r.Header.Get("Range"), ",") >= maxRanges {
 		r.Header.Del("Range") // the answer is the whole file, as RFC 9110 permits
 	}
 	http.ServeContent(download, r, "", time.Time{}, body)
+}
+
+// cacheControl returns the Cache-Control header of a download.
+func cacheControl(p files.Permit) string {
+	if !p.IsCacheable {
+		return "private, no-store"
+	}
+
+	audience := "private"
+	if p.IsShared() {
+		audience = "public"
+	}
+	return fmt.Sprintf("%s, max-age=%d, immutable", audience, int(time.Until(p.Expires).Seconds()))
 }

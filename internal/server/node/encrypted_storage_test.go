@@ -114,7 +114,7 @@ func TestFilesAndBackupsAreMigratedRotatedAndRecovered(t *testing.T) {
 		require.NoError(t, err)
 		_, err = ann.Send(ctx, wire.Send{Conv: room.ID, Kind: event.KindMessage, Text: "Look", Files: []string{file}})
 		require.NoError(t, err)
-		path, _, err = n.files.SignedPath(ctx, file)
+		path, _, err = n.files.SharedPath(ctx, file)
 		require.NoError(t, err)
 	}))
 	require.NoError(t, run(*cfg, nil, func(*Node) {
@@ -154,7 +154,7 @@ func TestFilesAndBackupsAreMigratedRotatedAndRecovered(t *testing.T) {
 		require.NoError(t, err)
 		require.Empty(t, left)
 		require.NoError(t, run(lost, []byte{key}, func(n *Node) {
-			path, _, err = n.files.SignedPath(ctx, file)
+			path, _, err = n.files.SharedPath(ctx, file)
 			require.NoError(t, err)
 			requireRange(n)
 			require.True(t, isStoredWith(key, filepath.Join(lost.Files.To, "files")))

@@ -329,4 +329,6 @@ const (
 	versionResetLinks = 11
 	// versionAnnouncedSignOuts is the first version with a row for each sign-out of all devices, for the webhook.
 	versionAnnouncedSignOuts = 11
+	// VersionPersonalURLs is the first version whose binaries accept a file's URL that names its user.
+	VersionPersonalURLs = 11
 )

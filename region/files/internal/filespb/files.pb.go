@@ -175,6 +175,7 @@ type UsedRequest struct {
 	Id            string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	Conv          []byte                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
 	AskedRegions  []string               `protobuf:"bytes,891,rep,name=asked_regions,json=askedRegions,proto3" json:"asked_regions,omitempty"` // do not ask these regions again
+	Member        string                 `protobuf:"bytes,3,opt,name=member,proto3" json:"member,omitempty"`                                   // if set, the file counts as used only if this user is in the conversation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -228,6 +229,13 @@ func (x *UsedRequest) GetAskedRegions() []string {
 		return x.AskedRegions
 	}
 	return nil
+}
+
+func (x *UsedRequest) GetMember() string {
+	if x != nil {
+		return x.Member
+	}
+	return ""
 }
 
 type UsedReply struct {
@@ -778,11 +786,12 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x16\n" +
 	"\x06offset\x18\x02 \x01(\x03R\x06offset\x12\x1b\n" +
 	"\tmax_bytes\x18\x03 \x01(\x03R\bmaxBytes\x12\x18\n" +
-	"\ais_used\x18\xa2\a \x01(\bR\x06isUsed\"W\n" +
+	"\ais_used\x18\xa2\a \x01(\bR\x06isUsed\"o\n" +
 	"\vUsedRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12$\n" +
-	"\rasked_regions\x18\xfb\x06 \x03(\tR\faskedRegions\"\x1f\n" +
+	"\rasked_regions\x18\xfb\x06 \x03(\tR\faskedRegions\x12\x16\n" +
+	"\x06member\x18\x03 \x01(\tR\x06member\"\x1f\n" +
 	"\tUsedReply\x12\x12\n" +
 	"\x04used\x18\x01 \x01(\bR\x04used\"[\n" +
 	"\x04Part\x12'\n" +
