@@ -70,6 +70,17 @@ test('the URL of a file is requested again', async ({ mock }) => {
   assert.equal(after.mock.calls[0].arguments[1], 1000);
 });
 
+test('the URL of a file is kept for one conversation and one connection', async ({ mock }) => {
+  const t = await Tab.start();
+  const paths = ['/a', '/b', '/c'];
+  mock.method(globalThis, 'fetch', async () => Response.json({ url: paths.shift(), expires: 2 * Date.now() }));
+  const pathIn = async (conv) => new URL(await t.client.files.url(conv, 'a')).pathname;
+  assert.deepEqual([await pathIn(CONV), await pathIn(CONV), await pathIn('other')], ['/a', '/a', '/b']);
+
+  await t.again();
+  assert.equal(await pathIn(CONV), '/c');
+});
+
 const UNCHECKED = { code: 'unavailable', reason: 'busy', retry_ms: 1 };
 for (const [name, problem, isConnected, attempts] of [
   ['is repeated for a while if it was never checked', UNCHECKED, true, 21],

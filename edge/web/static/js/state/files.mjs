@@ -15,8 +15,9 @@ const FRESH = 3_600_000; // ms that a URL must remain valid
 export class Files {
   constructor(client, { put, date, withoutLocation }) {
     Object.assign(this, { client, put, date, withoutLocation });
-    this.urls = new Map(); // id -> promise of {url, expires}
+    this.urls = new Map(); // conversation and id -> promise of {url, expires}
     this.added = new Map(); // draft -> uploads
+    client.onFrame('welcome', () => this.urls.clear()); // a new password or another region may have ended them
   }
 
   // limit is the most bytes that a file can have, or 0 if the server takes none.
@@ -135,10 +136,11 @@ export class Files {
 
   // url resolves with the URL of a file, which needs no token.
   async url(conv, id) {
-    const known = await this.urls.get(id)?.catch(() => null);
+    const key = `${conv} ${id}`;
+    const known = await this.urls.get(key)?.catch(() => null);
     if (known && known.expires - FRESH > this.date()) return known.url;
     const asked = this.#ask(conv, id);
-    this.urls.set(id, asked);
+    this.urls.set(key, asked);
     return (await asked).url;
   }
 
