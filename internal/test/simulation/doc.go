@@ -35,7 +35,7 @@
 //   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas and the database too.
 //     Their files and an erased password are gone.
 //   - only-members-read: Nobody has received a message, name or topic whose region knew that they were excluded,
-//     unless they were readmitted.
+//     unless they were readmitted. The URL of a file ends with its user's membership or account.
 //   - stays-in-zone: No region outside the zone stores a pinned room's name, topic, messages, files or reports.
 //   - one-name: No two people have the same username, unless a destroyed disk made a region forget the name.
 //   - moves-are-invisible: A move, a failover, a drain or the planned removal of a region changes nothing that a user

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"net/http"
 	"slices"
@@ -14,7 +15,13 @@ import (
 
 // Any region serves a download, even one that has never heard of the conversation. It asks the user's home whether they
 // may have the file, and then fetches a copy. That copy must leave with its message (files.go), and must not exist
-// outside a zone (zone.go).
+// outside a zone (zone.go). The URL must stop working once its user has lost access.
+
+// urlHolder is a user who has got the URL of a post's file from a region.
+type urlHolder struct {
+	user, region string
+	post         *post
+}
 
 // drawDownloads adds downloads of the latest file through any region, by users who have been in its conversation. They
 // come between other requests, and so meet faults and deletions. It has its own random source.
@@ -58,11 +65,43 @@ func download(c *call) error {
 	return err
 }
 
-// fetchFile downloads the file of a post through a region.
+// fetchFile downloads the file of a post through a region, and keeps its URL.
 func (r *run) fetchFile(ctx context.Context, via *worldtest.Region, user string, p *post) (string, error) {
-	url := fmt.Sprintf("%s/v1/conversations/%s/files/%s", via.URL(), p.frame.Conv, p.frame.Files[0])
-	content, err := r.exchange(ctx, http.MethodGet, url, bearer(r.token(user)), nil)
+	var signed struct{ URL string }
+	url := fmt.Sprintf("%s/v1/conversations/%s/files/%s?redirect=false", via.URL(), p.frame.Conv, p.frame.Files[0])
+	if err := r.request(ctx, http.MethodGet, url, bearer(r.token(user)), nil, &signed); err != nil {
+		return "", err
+	}
+
+	r.mu.Lock()
+	r.filePaths[urlHolder{user, via.Name, p}] = signed.URL
+	r.mu.Unlock()
+
+	content, err := r.exchange(ctx, http.MethodGet, via.URL()+signed.URL, nil, nil)
 	return string(content), err
+}
+
+// observeOldURLs tries the URLs of the users who have lost access, according to the other witnesses. A URL that still
+// works contradicts them.
+func (r *run) observeOldURLs(ctx context.Context, o observations) {
+	r.mu.Lock()
+	paths := maps.Clone(r.filePaths)
+	r.mu.Unlock()
+
+	for _, via := range r.world.Regions {
+		for h, path := range paths {
+			needs := []fact{member(h.post.room, h.user), active(h.user)}
+			lacking := slices.IndexFunc(needs, func(f fact) bool { return o.hasSeen(f, no) })
+			if h.region != via.Name || lacking < 0 {
+				continue
+			}
+
+			r.noteIf(true, stakeOldURL)
+			if _, err := r.exchange(ctx, http.MethodGet, via.URL()+path, nil, nil); err == nil {
+				witness{name: fmt.Sprintf("%s's URL from %s", h.user, via.Name), all: o}.sees(needs[lacking], yes)
+			}
+		}
+	}
 }
 
 // observeDownloads records what a user gets who downloads a conversation's files through regions other than their home.

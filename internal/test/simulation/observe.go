@@ -30,6 +30,11 @@ func (w witness) sees(f fact, value string) {
 	w.all[f][w.name] = value
 }
 
+// hasSeen reports whether any witness has seen a value of a fact.
+func (o observations) hasSeen(f fact, value string) bool {
+	return slices.Contains(slices.Collect(maps.Values(o[f])), value)
+}
+
 // facts returns the observed facts in a fixed order.
 func (o observations) facts() []fact {
 	return slices.SortedFunc(maps.Keys(o), func(a, b fact) int { return cmp.Compare(a.String(), b.String()) })

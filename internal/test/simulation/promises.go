@@ -92,6 +92,7 @@ func (r *run) observeAll(ctx context.Context) (observations, error) {
 	for _, u := range users {
 		err = errors.Join(err, r.observeUser(ctx, o, u, false))
 	}
+	r.observeOldURLs(ctx, o)
 	return o, err
 }
 

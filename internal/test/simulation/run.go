@@ -123,8 +123,9 @@ type run struct {
 	mu         sync.Mutex
 	result     Result
 	backfilled map[event.Conv]bool // in any region
-	accepted   int                 // counts the commands that aren't periodic
-	morning    chan struct{}       // closed when the clients may connect again; nil unless days have begun to pass
+	filePaths  map[urlHolder]string
+	accepted   int           // counts the commands that aren't periodic
+	morning    chan struct{} // closed when the clients may connect again; nil unless days have begun to pass
 }
 
 // newRun returns a run without a world.
@@ -143,6 +144,7 @@ func newRun(s *Scenario, opts Options) *run {
 		sessions:        make(map[User]*session),
 		faults:          newFaults(),
 		backfilled:      make(map[event.Conv]bool),
+		filePaths:       make(map[urlHolder]string),
 		result: Result{
 			Acknowledged: make(map[string]bool),
 			Checked:      make(map[string]bool),

@@ -61,6 +61,7 @@ var (
 	stakeDeletedData      = newStake(deletedForGood, "a message with data was deleted or erased")
 	stakeExcluded         = newStake(onlyMembersRead, "a message followed a user's exclusion")
 	stakeEvicted          = newStake(onlyMembersRead, "a message crossed a void admission")
+	stakeOldURL           = newStake(onlyMembersRead, "a user who had lost access tried a file's old URL")
 	stakePinned           = newStake(staysInZone, "a disk in the zone had a pinned room")
 	stakePinnedDownload   = newStake(staysInZone, "a region outside the zone served a pinned room's file")
 	stakeContestedName    = newStake(oneName, "two people wanted a name on two sides of a cut")
