@@ -9,6 +9,10 @@ const (
 	SettingUnbanned = "unbanned"
 )
 
+// SettingRevoked is the first word of the event of KindSetting by which the server says that it has revoked an
+// invitation. The names of its creator and of the excluded user who had joined by it follow, each after a space.
+const SettingRevoked = "revoked"
+
 // The reasons for which a message can be reported.
 const (
 	ReasonSpam          = "spam"
@@ -32,6 +36,19 @@ func ParseBan(setting string) (user string, isBanned bool) {
 		return "", false
 	}
 	return user, word == SettingBanned
+}
+
+// RevokedSetting returns the text of the event that says that an invitation was revoked because a user who had joined
+// by it was removed, banned or deactivated.
+func RevokedSetting(inviter, user string) string { return SettingRevoked + " " + inviter + " " + user }
+
+// ParseRevoked is the inverse of RevokedSetting. Both names are "" for any other text.
+func ParseRevoked(setting string) (inviter, user string) {
+	words := strings.Split(setting, " ")
+	if len(words) != 3 || words[0] != SettingRevoked {
+		return "", ""
+	}
+	return words[1], words[2]
 }
 
 // CheckReason returns an error if a message cannot be reported for this reason.

@@ -85,6 +85,8 @@ var (
 		"This invite link has expired or was revoked. Ask for a new one.")
 	InviteInvalid = declare("invite_invalid",
 		"This invite link is no longer valid. Ask for a new one.")
+	InviteBeforeRemoval = declare("invite_before_removal",
+		"You were removed from this room, so you need a new invite link to rejoin.")
 	InviteRoomArchived = declare("invite_room_archived",
 		"This invite link is for a room that has been archived.")
 	InviteNeedsAccount = declare("invite_needs_account",

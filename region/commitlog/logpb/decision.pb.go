@@ -385,7 +385,7 @@ func (x *Span) GetUpto() uint64 {
 }
 
 // Basis is the authority on which a command rests. All events of the command have the same, apart from unchanged,
-// seniorities, unseen and people.
+// seniorities, unseen, people, invitation and keeps_invitations.
 type Basis struct {
 	state            protoimpl.MessageState `protogen:"open.v1"`
 	User             string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -401,10 +401,13 @@ type Basis struct {
 	Unseen           []*Span                `protobuf:"bytes,3200,rep,name=unseen,proto3" json:"unseen,omitempty"`                                             // from version 6 on: lost events, which the region lacked although its heads cover them
 	SkipsSpareGrants bool                   `protobuf:"varint,9,opt,name=skips_spare_grants,json=skipsSpareGrants,proto3" json:"skips_spare_grants,omitempty"` // set from version 7 on, so that the verdicts on earlier decisions stay as they are
 	// From version 10 on, the basis says which names with a colon belong to people. Other such names are those of bots.
-	IsPerson      bool     `protobuf:"varint,4400,opt,name=is_person,json=isPerson,proto3" json:"is_person,omitempty"` // user is such a name
-	People        []string `protobuf:"bytes,4401,rep,name=people,proto3" json:"people,omitempty"`                      // among the users whose rights the event changes
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	IsPerson bool     `protobuf:"varint,4400,opt,name=is_person,json=isPerson,proto3" json:"is_person,omitempty"` // user is such a name
+	People   []string `protobuf:"bytes,4401,rep,name=people,proto3" json:"people,omitempty"`                      // among the users whose rights the event changes
+	// The following fields count from version 11 on: see state/room_invitation_exclusions.go.
+	Invitation       []byte `protobuf:"bytes,5000,opt,name=invitation,proto3" json:"invitation,omitempty"`                                      // of a join: the ID of the invitation that has admitted its users
+	KeepsInvitations bool   `protobuf:"varint,5001,opt,name=keeps_invitations,json=keepsInvitations,proto3" json:"keeps_invitations,omitempty"` // of a removal, ban or deactivation: those by which its users have joined stay valid
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Basis) Reset() {
@@ -533,6 +536,20 @@ func (x *Basis) GetPeople() []string {
 		return x.People
 	}
 	return nil
+}
+
+func (x *Basis) GetInvitation() []byte {
+	if x != nil {
+		return x.Invitation
+	}
+	return nil
+}
+
+func (x *Basis) GetKeepsInvitations() bool {
+	if x != nil {
+		return x.KeepsInvitations
+	}
+	return false
 }
 
 // Inheritance is a decision that has taken someone out of the line of succession: see state/room_successor.go.
@@ -843,7 +860,7 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\x04Span\x12\x17\n" +
 	"\x06origin\x18\x80\x19 \x01(\tR\x06origin\x12\x15\n" +
 	"\x05after\x18\x81\x19 \x01(\x04R\x05after\x12\x13\n" +
-	"\x04upto\x18\x82\x19 \x01(\x04R\x04upto\"\x89\x05\n" +
+	"\x04upto\x18\x82\x19 \x01(\x04R\x04upto\"\xd8\x05\n" +
 	"\x05Basis\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12-\n" +
 	"\x04rank\x18\x02 \x01(\x0e2\x19.parley.log.v1.Basis.RankR\x04rank\x12\x19\n" +
@@ -858,7 +875,11 @@ const file_region_commitlog_logpb_decision_proto_rawDesc = "" +
 	"\x06unseen\x18\x80\x19 \x03(\v2\x13.parley.log.v1.SpanR\x06unseen\x12,\n" +
 	"\x12skips_spare_grants\x18\t \x01(\bR\x10skipsSpareGrants\x12\x1c\n" +
 	"\tis_person\x18\xb0\" \x01(\bR\bisPerson\x12\x17\n" +
-	"\x06people\x18\xb1\" \x03(\tR\x06people\"G\n" +
+	"\x06people\x18\xb1\" \x03(\tR\x06people\x12\x1f\n" +
+	"\n" +
+	"invitation\x18\x88' \x01(\fR\n" +
+	"invitation\x12,\n" +
+	"\x11keeps_invitations\x18\x89' \x01(\bR\x10keepsInvitations\"G\n" +
 	"\x04Rank\x12\b\n" +
 	"\x04NONE\x10\x00\x12\v\n" +
 	"\aVISITOR\x10\x01\x12\n" +

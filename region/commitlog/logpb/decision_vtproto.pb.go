@@ -292,6 +292,31 @@ func (m *Basis) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.KeepsInvitations {
+		i--
+		if m.KeepsInvitations {
+			dAtA[i] = 1
+		} else {
+			dAtA[i] = 0
+		}
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xb8
+		i--
+		dAtA[i] = 0xc8
+	}
+	if len(m.Invitation) > 0 {
+		i -= len(m.Invitation)
+		copy(dAtA[i:], m.Invitation)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(m.Invitation)))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xb8
+		i--
+		dAtA[i] = 0xc2
+	}
 	if len(m.People) > 0 {
 		for iNdEx := len(m.People) - 1; iNdEx >= 0; iNdEx-- {
 			i -= len(m.People[iNdEx])
@@ -884,6 +909,13 @@ func (m *Basis) SizeVT() (n int) {
 			l = len(s)
 			n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	l = len(m.Invitation)
+	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.KeepsInvitations {
+		n += 4
 	}
 	n += len(m.unknownFields)
 	return n
@@ -1962,6 +1994,60 @@ func (m *Basis) UnmarshalVT(dAtA []byte) error {
 			}
 			m.People = append(m.People, string(dAtA[iNdEx:postIndex]))
 			iNdEx = postIndex
+		case 5000:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Invitation", wireType)
+			}
+			var byteLen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				byteLen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if byteLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + byteLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			m.Invitation = append(m.Invitation[:0], dAtA[iNdEx:postIndex]...)
+			if m.Invitation == nil {
+				m.Invitation = []byte{}
+			}
+			iNdEx = postIndex
+		case 5001:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field KeepsInvitations", wireType)
+			}
+			var v int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				v |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			m.KeepsInvitations = bool(v != 0)
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

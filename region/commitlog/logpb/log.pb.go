@@ -4767,19 +4767,20 @@ func (x *TrimContent) GetAt() int64 {
 }
 
 type ConversationChange struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
-	By            string                 `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`
-	Kind          string                 `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"` // with create
-	Name          string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"` // with create
-	Members       []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
-	Topic         string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
-	Event         *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`                  // to pin, unpin or delete
-	Administrator string                 `protobuf:"bytes,2400,opt,name=administrator,proto3" json:"administrator,omitempty"` // with administer_room, unless an operator has sent it
-	Settings      []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"`           // the texts of their events; with create from version 4 on
-	Zone          *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`                   // with create_pinned_room
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Conv             []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
+	By               string                 `protobuf:"bytes,2,opt,name=by,proto3" json:"by,omitempty"`
+	Kind             string                 `protobuf:"bytes,3,opt,name=kind,proto3" json:"kind,omitempty"` // with create
+	Name             string                 `protobuf:"bytes,4,opt,name=name,proto3" json:"name,omitempty"` // with create
+	Members          []*Member              `protobuf:"bytes,5,rep,name=members,proto3" json:"members,omitempty"`
+	Topic            string                 `protobuf:"bytes,830,opt,name=topic,proto3" json:"topic,omitempty"`
+	Event            *Pos                   `protobuf:"bytes,831,opt,name=event,proto3" json:"event,omitempty"`                                                 // to pin, unpin or delete
+	Administrator    string                 `protobuf:"bytes,2400,opt,name=administrator,proto3" json:"administrator,omitempty"`                                // with administer_room, unless an operator has sent it
+	Settings         []string               `protobuf:"bytes,1400,rep,name=settings,proto3" json:"settings,omitempty"`                                          // the texts of their events; with create from version 4 on
+	Zone             *Zone                  `protobuf:"bytes,1000,opt,name=zone,proto3" json:"zone,omitempty"`                                                  // with create_pinned_room
+	KeepsInvitations bool                   `protobuf:"varint,5000,opt,name=keeps_invitations,json=keepsInvitations,proto3" json:"keeps_invitations,omitempty"` // with a removal or a ban, as in Basis; from version 11 on
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ConversationChange) Reset() {
@@ -4880,6 +4881,13 @@ func (x *ConversationChange) GetZone() *Zone {
 		return x.Zone
 	}
 	return nil
+}
+
+func (x *ConversationChange) GetKeepsInvitations() bool {
+	if x != nil {
+		return x.KeepsInvitations
+	}
+	return false
 }
 
 // Import adds history from another service to a conversation that has nothing else: see state/event_import.go.
@@ -6847,6 +6855,7 @@ type Invitation struct {
 	Moves         uint32                 `protobuf:"varint,951,opt,name=moves,proto3" json:"moves,omitempty"`                   // rises with each move: the latest counts
 	MadeIn        string                 `protobuf:"bytes,952,opt,name=made_in,json=madeIn,proto3" json:"made_in,omitempty"`    // after a move: the region that its token names
 	Joined        int64                  `protobuf:"varint,953,opt,name=joined,proto3" json:"joined,omitempty"`                 // during a move: the stamp of the membership on which it rests
+	Seen          []*Pos                 `protobuf:"bytes,5000,rep,name=seen,proto3" json:"seen,omitempty"`                     // the heads of the room when it was made; from version 11 on
 	Warrant       *Warrant               `protobuf:"bytes,2450,opt,name=warrant,proto3" json:"warrant,omitempty"`               // from version 5 on
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -6950,6 +6959,13 @@ func (x *Invitation) GetJoined() int64 {
 		return x.Joined
 	}
 	return 0
+}
+
+func (x *Invitation) GetSeen() []*Pos {
+	if x != nil {
+		return x.Seen
+	}
+	return nil
 }
 
 func (x *Invitation) GetWarrant() *Warrant {
@@ -9239,7 +9255,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\vTrimContent\x12\x12\n" +
 	"\x04upto\x18\x01 \x01(\x04R\x04upto\x12\x16\n" +
 	"\x06before\x18\x02 \x01(\x03R\x06before\x12\x0e\n" +
-	"\x02at\x18\x03 \x01(\x03R\x02at\"\xc1\x02\n" +
+	"\x02at\x18\x03 \x01(\x03R\x02at\"\xef\x02\n" +
 	"\x12ConversationChange\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x0e\n" +
 	"\x02by\x18\x02 \x01(\tR\x02by\x12\x12\n" +
@@ -9251,7 +9267,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\radministrator\x18\xe0\x12 \x01(\tR\radministrator\x12\x1b\n" +
 	"\bsettings\x18\xf8\n" +
 	" \x03(\tR\bsettings\x12(\n" +
-	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\"\xcd\x02\n" +
+	"\x04zone\x18\xe8\a \x01(\v2\x13.parley.log.v1.ZoneR\x04zone\x12,\n" +
+	"\x11keeps_invitations\x18\x88' \x01(\bR\x10keepsInvitations\"\xcd\x02\n" +
 	"\x06Import\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -9446,7 +9463,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"signed_out\x18\x06 \x01(\v2\x16.parley.log.v1.SignOutR\tsignedOut\"3\n" +
 	"\aSignOut\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
-	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\"\xa3\x02\n" +
+	"\x05stamp\x18\x02 \x01(\x03R\x05stamp\"\xcc\x02\n" +
 	"\n" +
 	"Invitation\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
@@ -9458,7 +9475,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\bmoved_to\x18\xb6\a \x01(\tR\amovedTo\x12\x15\n" +
 	"\x05moves\x18\xb7\a \x01(\rR\x05moves\x12\x18\n" +
 	"\amade_in\x18\xb8\a \x01(\tR\x06madeIn\x12\x17\n" +
-	"\x06joined\x18\xb9\a \x01(\x03R\x06joined\x121\n" +
+	"\x06joined\x18\xb9\a \x01(\x03R\x06joined\x12'\n" +
+	"\x04seen\x18\x88' \x03(\v2\x12.parley.log.v1.PosR\x04seen\x121\n" +
 	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\"\x85\x01\n" +
 	"\x0eInvitationMove\x129\n" +
 	"\n" +
@@ -9978,65 +9996,66 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	65,  // 181: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
 	65,  // 182: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
 	68,  // 183: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
-	116, // 184: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	69,  // 185: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 186: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	69,  // 187: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 188: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 189: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	75,  // 190: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	74,  // 191: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 192: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	86,  // 193: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 194: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 195: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	76,  // 196: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 197: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	119, // 198: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 199: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	86,  // 200: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	86,  // 201: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	86,  // 202: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	80,  // 203: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	79,  // 204: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 205: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	86,  // 206: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	86,  // 207: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 208: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	91,  // 209: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	92,  // 210: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	93,  // 211: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	90,  // 212: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	44,  // 213: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	86,  // 214: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
-	86,  // 215: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 216: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 217: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	86,  // 218: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	86,  // 219: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 220: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	95,  // 221: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	96,  // 222: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 223: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	83,  // 224: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	97,  // 225: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	83,  // 226: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	85,  // 227: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 228: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 229: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	119, // 230: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 231: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 232: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	86,  // 233: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 234: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 235: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	91,  // 236: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	92,  // 237: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	238, // [238:238] is the sub-list for method output_type
-	238, // [238:238] is the sub-list for method input_type
-	238, // [238:238] is the sub-list for extension type_name
-	238, // [238:238] is the sub-list for extension extendee
-	0,   // [0:238] is the sub-list for field type_name
+	86,  // 184: parley.log.v1.Invitation.seen:type_name -> parley.log.v1.Pos
+	116, // 185: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	69,  // 186: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 187: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	69,  // 188: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 189: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 190: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	75,  // 191: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	74,  // 192: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 193: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	86,  // 194: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 195: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 196: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	76,  // 197: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 198: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	119, // 199: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 200: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	86,  // 201: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	86,  // 202: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	86,  // 203: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	80,  // 204: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	79,  // 205: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 206: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	86,  // 207: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	86,  // 208: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 209: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	91,  // 210: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	92,  // 211: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	93,  // 212: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	90,  // 213: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	44,  // 214: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	86,  // 215: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	86,  // 216: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 217: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 218: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	86,  // 219: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	86,  // 220: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 221: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	95,  // 222: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	96,  // 223: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 224: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	83,  // 225: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	97,  // 226: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	83,  // 227: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	85,  // 228: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 229: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 230: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	119, // 231: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 232: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 233: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	86,  // 234: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 235: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 236: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	91,  // 237: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	92,  // 238: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	239, // [239:239] is the sub-list for method output_type
+	239, // [239:239] is the sub-list for method input_type
+	239, // [239:239] is the sub-list for extension type_name
+	239, // [239:239] is the sub-list for extension extendee
+	0,   // [0:239] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

@@ -145,6 +145,11 @@ func (t *txn) mergeAccount(x *logpb.Account, isReplicated bool, destinations ...
 	if err := t.put(accountKey(a.GetUser()), a); err != nil {
 		return err
 	}
+	if touched[activeRight(a)] {
+		if err := t.reviewJoinsOf(a.GetUser(), []byte{tableDecision}); err != nil {
+			return err
+		}
+	}
 	if len(touched) > 0 {
 		destinations = nil // like a room's restriction, this row must reach every region before our later events
 		if err := errors.Join(t.judgeRoomsOf(a.GetUser()), t.auditUndone(a)); err != nil {

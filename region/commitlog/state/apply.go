@@ -149,7 +149,7 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 
 	if batch := e.GetReplicated(); batch != nil {
 		r, err := t.replicate(batch)
-		return []Result{r}, errors.Join(err, t.writeReadMarkRows())
+		return []Result{r}, errors.Join(err, t.reviewInvitations(), t.writeReadMarkRows())
 	}
 
 	results := make([]Result, len(e.GetCommands()))
@@ -168,6 +168,11 @@ func (t *txn) applyEntry(e *logpb.Entry) ([]Result, error) {
 		}
 		t.acceptedBy = ""
 		t.basis = nil
+		t.keepsInvitations = false
+
+		if err := t.reviewInvitations(); err != nil {
+			return nil, err
+		}
 	}
 	return results, t.writeReadMarkRows()
 }

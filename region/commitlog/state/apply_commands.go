@@ -131,14 +131,17 @@ func findCommand(cmd *logpb.Command, version uint32) *command {
 	return nil
 }
 
-// Supports reports whether entries of the given version can hold a command, its restriction to a member's rights, and
-// the room settings that it names. Entries before versionRooms create a room without its settings.
+// Supports reports whether entries of the given version can hold a command, its options, and the room settings that it
+// names. Entries before versionRooms create a room without its settings.
 func Supports(version uint32, cmd *logpb.Command) bool {
 	if cmd.GetPostEvent().GetAsMember() && version < versionParticipants {
 		return false
 	}
 	change := cmp.Or(
 		cmd.GetCreateConversation(), cmd.GetCreatePinnedRoom(), cmd.GetConfigureRoom(), cmd.GetAdministerRoom())
+	if cmp.Or(change, cmd.GetRemoveMembers()).GetKeepsInvitations() && version < versionExclusions {
+		return false
+	}
 	return findCommand(cmd, version) != nil && SettingsVersion(change.GetSettings()...) <= max(version, versionRooms)
 }
 

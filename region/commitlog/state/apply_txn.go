@@ -41,7 +41,10 @@ type txn struct {
 	comparisons []func() error // run at the end of a replication batch, such as checks of replicated joins
 	evictions   []eviction     // written after the comparisons
 	isEvicting  bool           // the leaves being written are undos
-	isInvited   bool           // the joins of the current command rest on an invitation
+
+	invitation       *logpb.Invitation   // the joins of the current command rest on it; may be nil
+	keepsInvitations bool                // the current command's restrictions keep their users' invitations
+	reviews          []*invitationReview // see room_invitation_exclusions.go
 
 	committedKeys, flushedKeys keyIterator
 }

@@ -116,6 +116,7 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	if err := t.actAsMember(c, actor); err != nil {
 		return Result{}, err
 	}
+	t.keepInvitationsIf(m.GetKeepsInvitations())
 	return t.writeLeave(c, m.GetBy(), removed)
 }
 
@@ -178,9 +179,10 @@ func (t *txn) changeMembers(c *conversation, by, kind string, changed []event.Me
 	}
 
 	e := &event.Event{From: by, Kind: kind, Members: changed}
+	isInvited := t.invitation != nil && kind == event.KindJoin && t.version >= versionInvitedJoins
 	if t.isEvicting {
 		e.Data = []byte(event.Undo)
-	} else if t.isInvited && kind == event.KindJoin && !c.id.IsEncrypted() { // released clients would try to decrypt it
+	} else if isInvited && !c.id.IsEncrypted() { // released clients would try to decrypt it
 		e.Data = []byte(event.InvitedJoin)
 	}
 	return t.writeMemberEvent(c, e)

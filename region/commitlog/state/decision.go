@@ -168,7 +168,7 @@ func (t *txn) addDecision(c *conversation, d *logpb.Decision) (isNew bool, err e
 	}
 
 	t.s.addToLedger(c.id, d)
-	return true, errors.Join(err, t.put(key, d))
+	return true, errors.Join(err, t.put(key, d), t.trackExclusions(c, d))
 }
 
 // isListedByInheritance reports whether a stored decision is listed under the accounts of all its inherited bases.
@@ -240,13 +240,16 @@ func (r Reader) hasSeenAll(conv event.Conv, d *logpb.Decision) (bool, error) {
 	return true, it.Close()
 }
 
-// forgetAuthors removes the decisions of a room from the lists of their authors.
+// forgetAuthors removes the decisions of a room from the lists of their authors, and of the users whom they invited.
 func (t *txn) forgetAuthors(conv event.Conv) error {
 	delete(t.s.ledgers, conv)
 	all, err := t.allDecisions(conv)
 	for _, d := range all {
 		for _, user := range t.accountsBehind(d) {
 			err = errors.Join(err, t.delete(authoredKey(user, decisionKey(conv, d))))
+		}
+		for _, user := range t.invitedBy(d) {
+			err = errors.Join(err, t.delete(invitedKey(user, decisionKey(conv, d))))
 		}
 	}
 	return err

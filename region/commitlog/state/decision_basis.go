@@ -87,7 +87,14 @@ func (t *txn) addBasis(c *conversation, e *event.Event) (err error) {
 		basis.Seniorities = nil
 		basis.Unseen = nil
 		basis.People = nil
+		basis.Invitation = nil
+		basis.KeepsInvitations = false
 	}()
+
+	if t.invitation != nil && e.Kind == event.KindJoin && t.version >= versionExclusions {
+		basis.Invitation = invitationID(t.invitation)
+	}
+	basis.KeepsInvitations = t.keepsInvitations && restricts(d)
 
 	if basis.People, err = t.peopleIn(d); err != nil {
 		return err

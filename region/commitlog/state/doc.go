@@ -114,6 +114,8 @@
 //   - Deactivating an account ends its tokens, bots, invitations and one-time links, even if the deactivation is void
 //     (account.go).
 //   - Leaving a room ends the member's invitations to that room, even if the leave is void (room_invitation.go).
+//   - A removal, ban or deactivation ends the invitations by which its user has joined, unless it keeps them
+//     (room_invitation_exclusions.go).
 //
 // room_invitation_spent.go explains why restoring a backup doesn't revive an invitation.
 //

@@ -10,8 +10,8 @@ import (
 
 // An invitation lets users join a room. It exists only in one region, which counts the users who join, so their number
 // is exact: the region that made it, or the region to which it has moved with its creator. It ends when it expires, is
-// used up or revoked, and when its creator leaves the room or is deactivated. All regions record its uses and its end:
-// see room_invitation_spent.go.
+// used up or revoked, when its creator leaves the room or is deactivated, and when someone whom it has admitted is
+// excluded (room_invitation_exclusions.go). All regions record its uses and its end: see room_invitation_spent.go.
 
 const (
 	// maxInvitations is how many valid invitations a region can hold for each room.
@@ -125,9 +125,13 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 		return refuseWith(Conflict, sentence.InviteLimit(maxInvitations)), nil
 	}
 
-	return Result{}, t.addInvitation(&logpb.Invitation{
+	made := &logpb.Invitation{
 		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Expires: x.GetExpires(),
-	}, t.tokenWarrant(x.GetBy(), x.GetWarrant()))
+	}
+	if t.version >= versionExclusions {
+		made.Seen = logpb.FromCursor(c.heads)
+	}
+	return Result{}, t.addInvitation(made, t.tokenWarrant(x.GetBy(), x.GetWarrant()))
 }
 
 // addInvitation stores an invitation with its warrant, unless the warrant is void. w may be nil.
@@ -239,12 +243,15 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	if HasEnded(x, t.now) {
 		return ended, nil
 	}
+	if r, err := t.refuseIfRemoved(c, x, joining); err != nil || r.Refusal != nil {
+		return r, err
+	}
 
 	admitted := joining[:min(len(joining), int(x.GetUses()-x.GetUsed()))]
 	if err := t.actAs(c, x.GetBy(), logpb.Basis_MEMBER); err != nil {
 		return Result{}, err
 	}
-	defer t.markInvited()()
+	defer t.markInvited(x)()
 	result, err := t.changeMembers(c, x.GetBy(), event.KindJoin, admitted)
 	if err != nil || result.Refusal != nil {
 		return result, err
@@ -257,10 +264,10 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	return result, errors.Join(t.put(invitationKey(conv, secret), x), t.spendInvitation(x, x.GetUsed()))
 }
 
-// markInvited marks subsequent joins as invited, until the returned function is called.
-func (t *txn) markInvited() (end func()) {
-	t.isInvited = t.version >= versionInvitedJoins
-	return func() { t.isInvited = false }
+// markInvited makes subsequent joins rest on an invitation, until the returned function is called.
+func (t *txn) markInvited(x *logpb.Invitation) (end func()) {
+	t.invitation = x
+	return func() { t.invitation = nil }
 }
 
 func refuseEndedInvitation() Result {
@@ -278,7 +285,7 @@ func (t *txn) joinInSteps(conv event.Conv, change *logpb.InvitationChange) (Resu
 
 	users := []*logpb.Member{change.GetJoins()}
 	if change.GetStep() == logpb.InvitationChange_ENTER {
-		defer t.markInvited()()
+		defer t.markInvited(x)()
 		return t.addMembers(&logpb.ConversationChange{Conv: conv[:], By: x.GetBy(), Members: users})
 	}
 

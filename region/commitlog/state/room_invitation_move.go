@@ -57,7 +57,7 @@ func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
 }
 
 // adoptInvitation stores an invitation of another region, unless it has ended: that region may not have learned that
-// its creator has left the room.
+// its creator has left the room, or that one of its users was excluded.
 func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, error) {
 	if event.CheckRegion(x.GetMadeIn()) != nil || x.GetUses() > event.MaxInvitationUses {
 		return refuse(BadRequest, "invitation: want a region and at most %d uses", event.MaxInvitationUses), nil
@@ -75,8 +75,13 @@ func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, err
 		return Result{}, err
 	}
 
-	return Result{}, t.addInvitation(&logpb.Invitation{
+	adopted := &logpb.Invitation{
 		Conv: conv[:], Secret: x.GetSecret(), By: x.GetBy(), Uses: x.GetUses(), Used: x.GetUsed(),
 		Expires: x.GetExpires(), Moves: x.GetMoves(), MadeIn: x.GetMadeIn(),
-	}, x.GetWarrant())
+	}
+	if t.version >= versionExclusions {
+		adopted.Seen = x.GetSeen()
+		t.reviewOf(conv).isForAll = true
+	}
+	return Result{}, t.addInvitation(adopted, x.GetWarrant())
 }

@@ -22,11 +22,16 @@ func nodesOfRevocation(x *logpb.Revocation) Audience {
 	return Audience{IsAll: x.GetUpto() <= 0 || !strings.HasPrefix(x.GetTokenId(), invitationIDPrefix)}
 }
 
+// invitationID returns the hash that names an invitation outside the region that stores it.
+func invitationID(x *logpb.Invitation) []byte {
+	hash := sha256.Sum256(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
+	return hash[:]
+}
+
 // invitationRevocation returns a revocation that marks the given number of an invitation's uses as spent.
 func invitationRevocation(x *logpb.Invitation, uses uint32) *logpb.Revocation {
-	hash := sha256.Sum256(invitationKey(event.Conv(x.GetConv()), x.GetSecret()))
 	return &logpb.Revocation{
-		TokenId: invitationIDPrefix + base64.RawURLEncoding.EncodeToString(hash[:]),
+		TokenId: invitationIDPrefix + base64.RawURLEncoding.EncodeToString(invitationID(x)),
 		Upto:    int64(uses),
 		Expires: x.GetExpires(),
 	}

@@ -41,6 +41,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	if err := t.actAsMember(c, member); err != nil {
 		return Result{}, err
 	}
+	t.keepInvitationsIf(m.GetKeepsInvitations())
 	return t.changeSettings(c, m.GetBy(), m.GetSettings())
 }
 
@@ -74,6 +75,7 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	if err != nil || (slices.Contains(m.GetSettings(), event.SettingDefault) && (!isOpen || c.settings.IsArchived())) {
 		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), err
 	}
+	t.keepInvitationsIf(m.GetKeepsInvitations())
 	return t.changeSettings(c, event.Administrator, m.GetSettings())
 }
 

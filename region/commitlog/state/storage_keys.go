@@ -129,7 +129,7 @@ var (
 var (
 	// conversation, class, origin, 0, seq -> Decision
 	tableDecision = withUserData('<', kept(Username, decidesAccess), notExported(isIndex))
-	// user, 0, the key of a decision or a record -> nothing: what rests on the user's account
+	// user, 0, the key of a decision or a record -> nothing: what rests on the user's account. See also invitedKey
 	tableAuthored = withUserData('>', kept(Username, decidesAccess), notExported(isIndex))
 	// tableConfirmed keeps an author from confirming a right twice unless something may have voided the first
 	// confirmation.

@@ -331,4 +331,7 @@ const (
 	versionAnnouncedSignOuts = 11
 	// VersionPersonalURLs is the first version whose binaries accept a file's URL that names its user.
 	VersionPersonalURLs = 11
+	// versionExclusions is the first version in which a removal, ban or deactivation affects the invitations that its
+	// user knows: see room_invitation_exclusions.go.
+	versionExclusions = 11
 )
