@@ -1022,6 +1022,7 @@ components:
     code: { type: string, enum: [bad_frame, bad_request, unauthenticated, forbidden, not_found, conflict, too_large, rate_limited, unavailable, unsupported, internal] }
     fileId: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,40}$', description: 'The ID of an uploaded file.' }
     invitationToken: { type: string, maxLength: 128 }
+    keepInvitations: { type: boolean, description: 'Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.' }
     text: { type: string, maxLength: 16384 }
     data: { type: string, maxLength: 87384, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', contentEncoding: base64, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
     mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read.' }
@@ -1232,7 +1233,7 @@ components:
         token: { $ref: '#/components/schemas/invitationToken' }
     client.join:
       type: object
-      description: 'The response arrives once the user''s own region has the room. It is `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the invitation''s creator, which counts the uses, is unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.'
+      description: 'The response arrives once the user''s own region has the room. It is `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the invitation''s creator, which counts the uses, is unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation. A user who was removed from a private room gets `forbidden`, unless the invitation was created after the removal.'
       required: [t, id, invitation]
       properties:
         t: { const: join }
@@ -1275,6 +1276,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         user: { $ref: '#/components/schemas/user' }
+        keep_invitations: { $ref: '#/components/schemas/keepInvitations' }
     client.unban:
       type: object
       required: [t, id, conv, user]
@@ -1487,6 +1489,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         users: { $ref: '#/components/schemas/users' }
+        keep_invitations: { $ref: '#/components/schemas/keepInvitations' }
     client.role:
       type: object
       description: 'The last owner can''t step down. If that owner leaves or is deactivated, the person who has been in the room longest takes over, unless they are deactivated or joined after the room was archived. A `role` event announces the new owner. If two owners leave at the same time in different regions, only `members` shows the change.'

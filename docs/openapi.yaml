@@ -358,6 +358,10 @@ paths:
       operationId: removeMember
       summary: Remove a member or leave a conversation
       tags: [members]
+      parameters:
+        # BEGIN generated: parameters of remove without conv users
+        - { name: keep_invitations, in: query, schema: { $ref: '#/components/schemas/keepInvitations' } }
+        # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -384,6 +388,15 @@ paths:
       operationId: banUser
       summary: Ban a current or former member from a room that you own
       tags: [members]
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              properties:
+                # BEGIN generated: properties of ban without conv user
+                keep_invitations: { $ref: '#/components/schemas/keepInvitations' }
+                # END generated
       responses:
         '204': { description: Success }
         default: { $ref: '#/components/responses/problem' }
@@ -1588,7 +1601,11 @@ paths:
       summary: Lock a user out of all regions
       description: You can't deactivate yourself.
       tags: [administration]
-      requestBody: { $ref: '#/components/requestBodies/adminUser' }
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: { type: object, required: [user], properties: { user: { type: string }, keep_invitations: { type: boolean, description: Keeps the invitations by which the user has joined rooms } } }
       responses:
         '200': { description: The result, content: { application/json: { schema: { $ref: '#/components/schemas/admin.account' } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -1826,7 +1843,7 @@ paths:
         required: true
         content:
           application/json:
-            schema: { type: object, required: [room, user], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string } } }
+            schema: { type: object, required: [room, user], properties: { room: { $ref: '#/components/schemas/conv' }, user: { type: string }, keep_invitations: { type: boolean, description: Keeps the invitations by which the user has joined the room } } }
       responses:
         '200': { description: Success, content: { application/json: { schema: { type: object } } } }
         default: { $ref: '#/components/responses/problem' }
@@ -2449,6 +2466,7 @@ components:
     code: { type: string, enum: [bad_frame, bad_request, unauthenticated, forbidden, not_found, conflict, too_large, rate_limited, unavailable, unsupported, internal] }
     fileId: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,40}$', description: 'The ID of an uploaded file.' }
     invitationToken: { type: string, maxLength: 128 }
+    keepInvitations: { type: boolean, description: 'Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.' }
     text: { type: string, maxLength: 16384 }
     data: { type: string, maxLength: 87384, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', contentEncoding: base64, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
     mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read.' }
@@ -2659,7 +2677,7 @@ components:
         token: { $ref: '#/components/schemas/invitationToken' }
     client.join:
       type: object
-      description: 'The response arrives once the user''s own region has the room. It is `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the invitation''s creator, which counts the uses, is unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.'
+      description: 'The response arrives once the user''s own region has the room. It is `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the invitation''s creator, which counts the uses, is unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation. A user who was removed from a private room gets `forbidden`, unless the invitation was created after the removal.'
       required: [t, id, invitation]
       properties:
         t: { const: join }
@@ -2702,6 +2720,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         user: { $ref: '#/components/schemas/user' }
+        keep_invitations: { $ref: '#/components/schemas/keepInvitations' }
     client.unban:
       type: object
       required: [t, id, conv, user]
@@ -2914,6 +2933,7 @@ components:
         id: { $ref: '#/components/schemas/id' }
         conv: { $ref: '#/components/schemas/conv' }
         users: { $ref: '#/components/schemas/users' }
+        keep_invitations: { $ref: '#/components/schemas/keepInvitations' }
     client.role:
       type: object
       description: 'The last owner can''t step down. If that owner leaves or is deactivated, the person who has been in the room longest takes over, unless they are deactivated or joined after the room was archived. A `role` event announces the new owner. If two owners leave at the same time in different regions, only `members` shows the change.'

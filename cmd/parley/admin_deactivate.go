@@ -11,16 +11,27 @@ import (
 )
 
 func newDeactivate(api *admin.Client) *cobra.Command {
-	return newAccountCommand("deactivate", api.Deactivate, &cobra.Command{
+	var keepsLinks bool
+	deactivate := func(ctx context.Context, user string) (admin.AccountResult, error) {
+		if keepsLinks {
+			return api.DeactivateKeepingInvitations(ctx, user)
+		}
+		return api.Deactivate(ctx, user)
+	}
+
+	c := newAccountCommand("deactivate", deactivate, &cobra.Command{
 		Short: "Lock a user out and revoke everything they set up",
 		Long: `Lock a user out of all regions until you run "parley admin reactivate". This closes their sessions
 and revokes their tokens, bots, webhooks, push subscriptions, email digests and invitations. Each
 room of which they are the only owner passes to its longest-standing active member. Their messages
-and memberships remain.
+and memberships remain. The invite links that they joined rooms with are revoked too, so that they
+can't return under another name.
 
 Run this against any node in any region. The command lists unreachable regions, which catch up when
 they are back.`,
 	})
+	c.Flags().BoolVar(&keepsLinks, "keep-link", false, "keep the invite links that the user joined with")
+	return c
 }
 
 func newReactivate(api *admin.Client) *cobra.Command {

@@ -108,13 +108,25 @@ against any node, for a pinned room one in its zone.`,
 }
 
 func newBan(api *admin.Client) *cobra.Command {
-	return banCommand(api.Ban, "banned", &cobra.Command{
+	var keepsLinks bool
+	ban := func(ctx context.Context, room, user string) (admin.BanResult, error) {
+		if keepsLinks {
+			return api.BanKeepingInvitations(ctx, room, user)
+		}
+		return api.Ban(ctx, room, user)
+	}
+
+	c := banCommand(ban, "banned", &cobra.Command{
 		Use:   "ban --room ROOM --user USER",
 		Short: "Ban a user from a room",
 		Long: `Remove a user and their bots from a room, and keep them from joining or being added. The room's owners
-can't lift this ban. Run this against any node, for a pinned room one in its zone.`,
+can't lift this ban. In a private room, the invite link that the user joined with is revoked.
+
+Run this against any node, for a pinned room one in its zone.`,
 		Example: `  parley admin ban --room "$ROOM" --user bob`,
 	})
+	c.Flags().BoolVar(&keepsLinks, "keep-link", false, "keep the invite link that the user joined with")
+	return c
 }
 
 func newUnban(api *admin.Client) *cobra.Command {

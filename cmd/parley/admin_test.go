@@ -51,6 +51,26 @@ func TestCommandSaysWhichUserItActedOn(t *testing.T) {
 	require.Contains(t, exact.Errors, "user Dana has never signed in")
 }
 
+func TestKeepLinkIsSentOnlyIfItIsSet(t *testing.T) {
+	var got []byte
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		got, _ = io.ReadAll(r.Body)
+		_, _ = io.WriteString(w, "{}")
+	}))
+	defer node.Close()
+
+	for want, args := range map[string][]string{
+		`{"user":"bob"}`:                                    {"deactivate"},
+		`{"user":"bob","keep_invitations":true}`:            {"deactivate", "--keep-link"},
+		`{"room":"r","user":"bob"}`:                         {"ban", "--room", "r"},
+		`{"room":"r","user":"bob","keep_invitations":true}`: {"ban", "--room", "r", "--keep-link"},
+	} {
+		asked := parley(t, append([]string{"admin", "--admin", node.URL}, append(args, "--user", "bob")...)...)
+		require.Zero(t, asked.Code, asked.Errors)
+		require.JSONEq(t, want, string(got))
+	}
+}
+
 func TestDryRehomeListsWhoWouldStay(t *testing.T) {
 	req := admin.RehomeRequest{From: "eu-west", To: "us-east", Dry: true}
 	text := describeDryRehome(req, admin.MoveCandidates{People: []string{"ann"}, Refused: []string{"ben is in a room"}})

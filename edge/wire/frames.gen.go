@@ -2076,7 +2076,8 @@ func (f *Uninvite) decode(r reader) *Error {
 // The response arrives once the user's own region has the room. It is `unavailable` if that takes over a minute, if
 // the user is removed meanwhile, or while the home region of the invitation's creator, which counts the uses, is
 // unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a
-// large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.
+// large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation. A user who was
+// removed from a private room gets `forbidden`, unless the invitation was created after the removal.
 type Join struct {
 	ID uint64
 	// The invitation token.
@@ -2504,6 +2505,8 @@ type Ban struct {
 	ID   uint64
 	Conv event.Conv
 	User string
+	// Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.
+	KeepInvitations bool
 }
 
 // Type returns "ban".
@@ -2517,6 +2520,9 @@ func (f *Ban) appendTo(dst []byte) []byte {
 	dst = appendInt(append(dst, `,"id":`...), f.ID)
 	dst = appendConv(append(dst, `,"conv":`...), f.Conv)
 	dst = appendString(append(dst, `,"user":`...), f.User)
+	if f.KeepInvitations {
+		dst = appendBool(append(dst, `,"keep_invitations":`...), f.KeepInvitations)
+	}
 	return append(dst, '}')
 }
 
@@ -2525,6 +2531,7 @@ func (f *Ban) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	r.need("user")
 	f.User = r.checked("user", event.CheckUser)
+	f.KeepInvitations = r.boolean("keep_invitations")
 	return r.err
 }
 
@@ -3936,6 +3943,8 @@ type Remove struct {
 	Conv event.Conv
 	// Decoding removes duplicates.
 	Users []string
+	// Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.
+	KeepInvitations bool
 }
 
 // Type returns "remove".
@@ -3949,6 +3958,9 @@ func (f *Remove) appendTo(dst []byte) []byte {
 	dst = appendInt(append(dst, `,"id":`...), f.ID)
 	dst = appendConv(append(dst, `,"conv":`...), f.Conv)
 	dst = appendItems(append(dst, `,"users":`...), f.Users, appendString)
+	if f.KeepInvitations {
+		dst = appendBool(append(dst, `,"keep_invitations":`...), f.KeepInvitations)
+	}
 	return append(dst, '}')
 }
 
@@ -3957,6 +3969,7 @@ func (f *Remove) decode(r reader) *Error {
 	f.Conv = r.conv("conv")
 	r.need("users")
 	f.Users = r.users("users", 1, MaxUsers)
+	f.KeepInvitations = r.boolean("keep_invitations")
 	return r.err
 }
 

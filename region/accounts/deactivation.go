@@ -13,9 +13,19 @@ import (
 )
 
 // Deactivate locks a user out of all regions until Reactivate. It ends the user's sessions, tokens, bots, pushes,
-// digests and invitations for good, and hands over the rooms that the user owns. Any region can do this, and the others
-// follow when they read its log. After an error it must be called again. now is the region's time.
+// digests and invitations for good, revokes the invitations by which they have joined rooms, and hands over the rooms
+// that they own. Any region can do this, and the others follow when they read its log. After an error it must be called
+// again. now is the region's time.
 func (a *Accounts) Deactivate(ctx context.Context, user string, now time.Time) error {
+	return a.deactivate(ctx, user, now, false)
+}
+
+// DeactivateKeepingInvitations is like Deactivate, but keeps the invitations by which the user has joined rooms.
+func (a *Accounts) DeactivateKeepingInvitations(ctx context.Context, user string, now time.Time) error {
+	return a.deactivate(ctx, user, now, true)
+}
+
+func (a *Accounts) deactivate(ctx context.Context, user string, now time.Time, keepsInvitations bool) error {
 	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if errors.Is(err, shard.ErrLost) { // nobody can sign in as the user, and any other shard ends their sessions
 		_ = a.copyAccount(ctx, user, &logpb.Account{User: user, Deactivated: now.UnixMilli()}) // fails anyway
@@ -29,6 +39,9 @@ func (a *Accounts) Deactivate(ctx context.Context, user string, now time.Time) e
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
 	}
+
+	decision := account.GetDecisions()[len(account.GetDecisions())-1]
+	decision.Basis.KeepsInvitations = keepsInvitations
 
 	// The grants that the deactivation must end may have stamps that are ahead of this clock.
 	account.Deactivated = max(

@@ -63,6 +63,16 @@ func (r *Rooms) Administer(ctx context.Context, conv event.Conv, setting string)
 	return r.administer(ctx, conv, &logpb.ConversationChange{Conv: conv[:], Settings: []string{setting}})
 }
 
+// Ban bans a user from a room on behalf of an administrator. Unless keepsInvitations is set, that revokes the
+// invitations by which they have joined a private room.
+func (r *Rooms) Ban(ctx context.Context, conv event.Conv, user string, keepsInvitations bool) error {
+	return r.administer(ctx, conv, &logpb.ConversationChange{
+		Conv:             conv[:],
+		Settings:         []string{event.BanSetting(user, true)},
+		KeepsInvitations: keepsInvitations,
+	})
+}
+
 // SetRole gives a member of a room a role on behalf of an administrator.
 func (r *Rooms) SetRole(ctx context.Context, conv event.Conv, user, role string) error {
 	members := []*logpb.Member{{User: user, Role: role}}

@@ -264,6 +264,8 @@ export type BanRequest = {
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
   user: string;
+  /** Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise. */
+  keep_invitations?: boolean;
 };
 
 /** Lifts a ban. */
@@ -497,6 +499,8 @@ export type RemoveRequest = {
   /** A conversation ID. A room that is pinned to a zone has a UUIDv8. The version digit of an encrypted conversation is `c`, `d` or `e`. */
   conv: string;
   users: Array<string>;
+  /** Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise. */
+  keep_invitations?: boolean;
 };
 
 /** Changes the role of room members. */

@@ -48,10 +48,11 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 		return nil, failure
 	}
 
-	isRead := r.Method == http.MethodGet || r.Method == http.MethodHead // writes put numbers and booleans in the body
+	// The other methods put numbers and booleans in the body.
+	isBodiless := r.Method == http.MethodGet || r.Method == http.MethodHead || r.Method == http.MethodDelete
 	for name, values := range r.URL.Query() {
 		switch value := values[0]; {
-		case isRead && isLiteral(t.Frame, name, value):
+		case isBodiless && isLiteral(t.Frame, name, value):
 			fields[name] = json.RawMessage(value)
 		case name == "user":
 			fields.set("users", values)

@@ -88,7 +88,12 @@ func removeMembers(ctx context.Context, s *Session, f *wire.Remove) (wire.Server
 	for i, name := range users {
 		members[i] = &logpb.Member{User: name}
 	}
-	change := &logpb.ConversationChange{Conv: f.Conv[:], By: s.User, Members: members}
+	change := &logpb.ConversationChange{
+		Conv:             f.Conv[:],
+		By:               s.User,
+		Members:          members,
+		KeepsInvitations: f.KeepInvitations,
+	}
 	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{RemoveMembers: change})
 }
 

@@ -87,25 +87,30 @@ func evidenceOf(message *event.Event) string {
 }
 
 func ban(ctx context.Context, s *Session, f *wire.Ban) (wire.ServerFrame, error) {
-	return changeBan(ctx, s, f.ID, f.Conv, f.User, true)
+	return changeBan(ctx, s, f, true)
 }
 
 func unban(ctx context.Context, s *Session, f *wire.Unban) (wire.ServerFrame, error) {
-	return changeBan(ctx, s, f.ID, f.Conv, f.User, false)
+	return changeBan(ctx, s, &wire.Ban{ID: f.ID, Conv: f.Conv, User: f.User}, false)
 }
 
-func changeBan(
-	ctx context.Context, s *Session, id uint64, conv event.Conv, name string, isBanned bool,
-) (wire.ServerFrame, error) {
-	if err := checkManagesBans(ctx, s, conv); err != nil { // the log checks too, but with a vaguer error
+func changeBan(ctx context.Context, s *Session, f *wire.Ban, isBanned bool) (wire.ServerFrame, error) {
+	if err := checkManagesBans(ctx, s, f.Conv); err != nil { // the log checks too, but with a vaguer error
 		return nil, err
 	}
 
-	users, err := s.usernames(ctx, name)
+	users, err := s.usernames(ctx, f.User)
 	if err != nil {
 		return nil, err
 	}
-	return configureRoom(ctx, s, id, conv, event.BanSetting(users[0], isBanned))
+
+	change := &logpb.ConversationChange{
+		Conv:             f.Conv[:],
+		By:               s.User,
+		Settings:         []string{event.BanSetting(users[0], isBanned)},
+		KeepsInvitations: f.KeepInvitations,
+	}
+	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{ConfigureRoom: change})
 }
 
 func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {

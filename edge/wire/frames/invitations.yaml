@@ -49,7 +49,8 @@ client:
       The response arrives once the user's own region has the room. It is `unavailable` if that takes over a minute, if
       the user is removed meanwhile, or while the home region of the invitation's creator, which counts the uses, is
       unreachable. Users who join at the same time share one `join` event, whose `from` is the creator, so joining a
-      large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation.
+      large room can take up to 2 s. Each node admits about 2,500 users per second by one invitation. A user who was
+      removed from a private room gets `forbidden`, unless the invitation was created after the removal.
     reply: [conversation]
     fields:
       - { name: id, number: 1, type: id, required: true }
@@ -88,3 +89,6 @@ server:
 
 types:
   - { name: invitationToken, type: string, max: MaxInvitation }
+  - name: keepInvitations
+    type: boolean
+    description: Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.

@@ -30,6 +30,7 @@ client:
       - { name: id, number: 1, type: id, required: true }
       - { name: conv, number: 2, type: conv, required: true }
       - { name: user, number: 3, type: user, required: true }
+      - { name: keep_invitations, number: 4, type: keepInvitations }
 
   - name: unban
     number: 1602

@@ -37,6 +37,7 @@ client:
       - { name: id, number: 1, type: id, required: true }
       - { name: conv, number: 2, type: conv, required: true }
       - { name: users, number: 3, type: users, required: true, doc: Decoding removes duplicates. }
+      - { name: keep_invitations, number: 4, type: keepInvitations }
 
   - name: role
     number: 61

@@ -3010,7 +3010,8 @@ func (x *Uninvite) GetToken() string {
 // `unavailable` if that takes over a minute, if the user is removed meanwhile, or while the home region of the
 // invitation's creator, which counts the uses, is unreachable. Users who join at the same time share one `join`
 // event, whose `from` is the creator, so joining a large room can take up to 2 s. Each node admits about 2,500
-// users per second by one invitation.
+// users per second by one invitation. A user who was removed from a private room gets `forbidden`, unless the
+// invitation was created after the removal.
 type Join struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Id    uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
@@ -3285,12 +3286,13 @@ func (x *Report) GetText() string {
 }
 
 type Ban struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	User          string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Id              uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv            string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	User            string                 `protobuf:"bytes,3,opt,name=user,proto3" json:"user,omitempty"`
+	KeepInvitations *bool                  `protobuf:"varint,4,opt,name=keep_invitations,json=keepInvitations,proto3,oneof" json:"keep_invitations,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Ban) Reset() {
@@ -3342,6 +3344,13 @@ func (x *Ban) GetUser() string {
 		return x.User
 	}
 	return ""
+}
+
+func (x *Ban) GetKeepInvitations() bool {
+	if x != nil && x.KeepInvitations != nil {
+		return *x.KeepInvitations
+	}
+	return false
 }
 
 type MembersRequest struct {
@@ -4484,12 +4493,13 @@ func (x *Add) GetDisplayNames() bool {
 // If only bots own a room, any person in it can remove a bot. When its last member leaves, a private room closes. A
 // public room stays open, and the next user to join becomes its owner.
 type Users struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
-	Conv          string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
-	Users         []string               `protobuf:"bytes,3,rep,name=users,proto3" json:"users,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Id              uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	Conv            string                 `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"`
+	Users           []string               `protobuf:"bytes,3,rep,name=users,proto3" json:"users,omitempty"`
+	KeepInvitations *bool                  `protobuf:"varint,4,opt,name=keep_invitations,json=keepInvitations,proto3,oneof" json:"keep_invitations,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *Users) Reset() {
@@ -4541,6 +4551,13 @@ func (x *Users) GetUsers() []string {
 		return x.Users
 	}
 	return nil
+}
+
+func (x *Users) GetKeepInvitations() bool {
+	if x != nil && x.KeepInvitations != nil {
+		return *x.KeepInvitations
+	}
+	return false
 }
 
 // Changes the role of room members. The last owner can't step down. If that owner leaves or is deactivated, the
@@ -11246,11 +11263,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x03ref\x18\x03 \x01(\tR\x03ref\x12\x16\n" +
 	"\x06reason\x18\x04 \x01(\tR\x06reason\x12\x18\n" +
 	"\x04text\x18\xd0\x0f \x01(\tH\x00R\x04text\x88\x01\x01B\a\n" +
-	"\x05_text\"=\n" +
+	"\x05_text\"\x82\x01\n" +
 	"\x03Ban\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x12\n" +
-	"\x04user\x18\x03 \x01(\tR\x04user\"~\n" +
+	"\x04user\x18\x03 \x01(\tR\x04user\x12.\n" +
+	"\x10keep_invitations\x18\x04 \x01(\bH\x00R\x0fkeepInvitations\x88\x01\x01B\x13\n" +
+	"\x11_keep_invitations\"~\n" +
 	"\x0eMembersRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x19\n" +
@@ -11368,11 +11387,13 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
 	"\x05users\x18\x03 \x03(\tR\x05users\x12)\n" +
 	"\rdisplay_names\x18\xba\t \x01(\bH\x00R\fdisplayNames\x88\x01\x01B\x10\n" +
-	"\x0e_display_names\"A\n" +
+	"\x0e_display_names\"\x86\x01\n" +
 	"\x05Users\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
-	"\x05users\x18\x03 \x03(\tR\x05users\"T\n" +
+	"\x05users\x18\x03 \x03(\tR\x05users\x12.\n" +
+	"\x10keep_invitations\x18\x04 \x01(\bH\x00R\x0fkeepInvitations\x88\x01\x01B\x13\n" +
+	"\x11_keep_invitations\"T\n" +
 	"\x04Role\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x14\n" +
@@ -12522,6 +12543,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[18].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[21].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[22].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[23].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[24].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[25].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[27].OneofWrappers = []any{}
@@ -12533,6 +12555,7 @@ func file_edge_wire_wirepb_wire_proto_init() {
 	file_edge_wire_wirepb_wire_proto_msgTypes[37].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[38].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[39].OneofWrappers = []any{}
+	file_edge_wire_wirepb_wire_proto_msgTypes[40].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[44].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[45].OneofWrappers = []any{}
 	file_edge_wire_wirepb_wire_proto_msgTypes[46].OneofWrappers = []any{}

@@ -23,6 +23,12 @@ var (
 )
 
 type banRequest struct {
+	Room            string `json:"room"`
+	User            string `json:"user"`
+	KeepInvitations bool   `json:"keep_invitations,omitempty"`
+}
+
+type unbanRequest struct {
 	Room string `json:"room"`
 	User string `json:"user"`
 }
@@ -47,12 +53,17 @@ type BanResult struct {
 
 // Ban removes a user and their bots from a room, and keeps them out.
 func (c *Client) Ban(ctx context.Context, room, user string) (BanResult, error) {
-	return call[BanResult](ctx, c, banRoute, banRequest{room, user})
+	return call[BanResult](ctx, c, banRoute, banRequest{Room: room, User: user})
+}
+
+// BanKeepingInvitations is like Ban, but keeps the invitations by which the user has joined the room.
+func (c *Client) BanKeepingInvitations(ctx context.Context, room, user string) (BanResult, error) {
+	return call[BanResult](ctx, c, banRoute, banRequest{Room: room, User: user, KeepInvitations: true})
 }
 
 // Unban lifts a ban, whoever has imposed it.
 func (c *Client) Unban(ctx context.Context, room, user string) (BanResult, error) {
-	return call[BanResult](ctx, c, unbanRoute, banRequest{room, user})
+	return call[BanResult](ctx, c, unbanRoute, unbanRequest{room, user})
 }
 
 // Bans returns a page of the users who are banned from a room.
@@ -71,10 +82,10 @@ func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err e
 	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
 		return none, problem.Errorf(wire.CodeNotFound, "There is no user named %s.", req.User)
 	}
-	return none, b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, true))
+	return none, b.Region.Rooms.Ban(ctx, conv, req.User, req.KeepInvitations)
 }
 
-func (b *Backend) unban(ctx context.Context, req banRequest) (result BanResult, err error) {
+func (b *Backend) unban(ctx context.Context, req unbanRequest) (result BanResult, err error) {
 	conv, err := problem.ParseRoom(req.Room)
 	if err = cmp.Or(err, problem.CheckUser(req.User)); err != nil {
 		return result, err

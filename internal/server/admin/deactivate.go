@@ -15,6 +15,11 @@ var (
 	reactivateRoute = route{"/reactivate", fullAccess, anyUser, jsonHandler((*Backend).reactivate)}
 )
 
+type deactivateRequest struct {
+	User            string `json:"user"`
+	KeepInvitations bool   `json:"keep_invitations,omitempty"`
+}
+
 // AccountResult describes a deactivation or a reactivation.
 type AccountResult struct {
 	Pending   []PendingRegion `json:"pending,omitempty"`   // they apply the change later, without another command
@@ -24,24 +29,40 @@ type AccountResult struct {
 
 // Deactivate locks a user out of all regions.
 func (c *Client) Deactivate(ctx context.Context, user string) (AccountResult, error) {
-	return call[AccountResult](ctx, c, deactivateRoute, userRequest{user})
+	return call[AccountResult](ctx, c, deactivateRoute, deactivateRequest{User: user})
 }
 
-func (b *Backend) deactivate(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := b.deactivateAccount(ctx, req.User); err != nil {
+// DeactivateKeepingInvitations is like Deactivate, but keeps the invitations by which the user has joined rooms.
+func (c *Client) DeactivateKeepingInvitations(ctx context.Context, user string) (AccountResult, error) {
+	return call[AccountResult](ctx, c, deactivateRoute, deactivateRequest{User: user, KeepInvitations: true})
+}
+
+func (b *Backend) deactivate(ctx context.Context, req deactivateRequest) (AccountResult, error) {
+	if err := b.applyDeactivation(ctx, req); err != nil {
 		return AccountResult{}, err
 	}
 	return b.describeAccountChange(ctx, req.User), nil
 }
 
-// deactivateAccount deactivates a user. It continues if the operator disconnects, so that no shard is left out.
+// deactivateAccount deactivates a user as part of another command.
 func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
-	if err := cmp.Or(problem.CheckUser(user), b.checkClock()); err != nil {
+	return b.applyDeactivation(ctx, deactivateRequest{User: user})
+}
+
+// applyDeactivation deactivates a user. It continues if the operator disconnects, so that no shard is left out.
+func (b *Backend) applyDeactivation(ctx context.Context, req deactivateRequest) error {
+	if err := cmp.Or(problem.CheckUser(req.User), b.checkClock()); err != nil {
 		return err
 	}
+
+	deactivate := b.Region.Accounts.Deactivate
+	if req.KeepInvitations {
+		deactivate = b.Region.Accounts.DeactivateKeepingInvitations
+	}
+
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
 	defer cancel()
-	return explainIncomplete(b.Region.Accounts.Deactivate(ctx, user, b.Cluster.Time()))
+	return explainIncomplete(deactivate(ctx, req.User, b.Cluster.Time()))
 }
 
 // Reactivate lets a deactivated user sign in again.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -78,11 +79,12 @@ func roomCommands(t *testing.T, room event.Conv, message event.ID) map[string]ma
 		"/retention/set":     {"days": 1, "confirm": true},
 		"/default-rooms/set": {"default": true},
 	}
+	takesRoom := regexp.MustCompile(`room:|/admin\w*(room|export)`) // a field, or a shared body that has it
 	commands := make(map[string]map[string]any)
 	for path, item := range doc.Paths {
 		described := strings.ToLower(fmt.Sprint(item.Post["requestBody"]))
 		path, isAdmin := strings.CutPrefix(path, "/v1/admin")
-		if isAdmin && (strings.Contains(described, "room") || strings.Contains(described, "export")) {
+		if isAdmin && takesRoom.MatchString(described) {
 			commands[path] = map[string]any{"room": room.String()}
 			maps.Copy(commands[path], others[path])
 		}
