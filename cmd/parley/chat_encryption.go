@@ -25,9 +25,10 @@ const encryptionTimeout = time.Minute
 
 func newChatEncryption() *cobra.Command {
 	var (
-		access chatAccess
-		with   string
-		list   strings.Builder
+		access     chatAccess
+		with       string
+		keepsLinks bool
+		list       strings.Builder
 	)
 	for _, c := range chate2e.Commands() {
 		if c.Name == "recover" {
@@ -77,11 +78,18 @@ End-to-end encryption is in beta, and hasn't had an independent audit.`,
 				}
 				words = append(words, code)
 			}
+			if keepsLinks {
+				if len(words) == 0 || words[0] != "remove" {
+					return usagef("--keep-link: want the command remove")
+				}
+				words = append(words, chate2e.KeepLink)
+			}
 			return runEncryption(cmd, access.url, token, conv, words)
 		},
 	}
 	access.addFlags(c)
 	c.Flags().StringVar(&with, "with", "", "ID of the encrypted `CONVERSATION` to which the command applies")
+	c.Flags().BoolVar(&keepsLinks, "keep-link", false, "with remove, keep the invite links that the users joined with")
 	c.MarkFlagsMutuallyExclusive("token", "token-file", "user")
 	return c
 }

@@ -13,9 +13,16 @@ func (c *Client) Report(ctx context.Context, conv event.Conv, message event.ID, 
 	return err
 }
 
-// Ban removes a user and their bots from a room, and keeps them out. Only its owners may do that.
+// Ban removes a user and their bots from a room, and keeps them out. Only its owners may do that. In a private room,
+// that revokes the invitations by which the user has joined.
 func (c *Client) Ban(ctx context.Context, conv event.Conv, user string) error {
-	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Ban{ID: c.newID(), Conv: conv, User: user}))
+	return c.BanWith(ctx, wire.Ban{Conv: conv, User: user})
+}
+
+// BanWith is like Ban, but takes the whole request, which can keep the invitations.
+func (c *Client) BanWith(ctx context.Context, f wire.Ban) error {
+	f.ID = c.newID()
+	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &f))
 	return err
 }
 

@@ -66,6 +66,9 @@ func settingChange(who, setting string) string {
 	if user, _ := event.ParseBan(setting); user != "" {
 		return who + " " + setting
 	}
+	if inviter, user := event.ParseRevoked(setting); user != "" {
+		return inviter + "'s invite link was revoked because " + user + " joined with it and has lost access"
+	}
 
 	return map[string]string{
 		event.SettingPublic:       who + " made this room public",

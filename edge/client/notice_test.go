@@ -34,6 +34,8 @@ func TestRoomChangeInPlainWords(t *testing.T) {
 	require.Equal(t, "An administrator made bob an owner", RoomChange(byAdministrator))
 	ban := &event.Event{From: "ann", Kind: event.KindSetting, Text: event.BanSetting("bob", true)}
 	require.Equal(t, "ann banned bob", RoomChange(ban))
+	revoked := &event.Event{From: event.Administrator, Kind: event.KindSetting, Text: event.RevokedSetting("ann", "bob")}
+	require.Equal(t, "ann's invite link was revoked because bob joined with it and has lost access", RoomChange(revoked))
 }
 
 func TestUndoneSaysWhatAndWhyButNotWho(t *testing.T) {

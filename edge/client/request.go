@@ -256,9 +256,16 @@ func (c *Client) AddByName(ctx context.Context, conv event.Conv, names ...string
 	return err
 }
 
-// Remove removes users from a room. A user leaves any conversation by removing themselves.
+// Remove removes users from a room. In a private room, that revokes the invitations by which they have joined. A user
+// leaves any conversation by removing themselves.
 func (c *Client) Remove(ctx context.Context, conv event.Conv, users ...string) error {
-	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &wire.Remove{ID: c.newID(), Conv: conv, Users: users}))
+	return c.RemoveWith(ctx, wire.Remove{Conv: conv, Users: users})
+}
+
+// RemoveWith is like Remove, but takes the whole request, which can keep the invitations.
+func (c *Client) RemoveWith(ctx context.Context, f wire.Remove) error {
+	f.ID = c.newID()
+	_, err := replyAs[*wire.OK](c.roundTrip(ctx, &f))
 	return err
 }
 

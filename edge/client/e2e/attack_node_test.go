@@ -143,7 +143,7 @@ func (d *nodeDevice) serve(ctx context.Context, frame []byte) (wire.ServerFrame,
 	case *wire.Add:
 		return &wire.OK{}, d.link.Add(ctx, f.Conv, f.Users...)
 	case *wire.Remove:
-		return &wire.OK{}, d.link.Remove(ctx, f.Conv, f.Users...)
+		return &wire.OK{}, d.link.RemoveWith(ctx, *f)
 	}
 	panic(fmt.Sprintf("unexpected frame %s", frame))
 }

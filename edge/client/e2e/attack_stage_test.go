@@ -193,9 +193,9 @@ func (l *uplink) AddRecords(ctx context.Context, f wire.AddRecords) error {
 	return err
 }
 
-func (l *uplink) Remove(ctx context.Context, conv event.Conv, users ...string) error {
+func (l *uplink) RemoveWith(ctx context.Context, f wire.Remove) error {
 	l.onRemove()
-	return l.fakeServer.Remove(ctx, conv, users...)
+	return l.fakeServer.RemoveWith(ctx, f)
 }
 
 // actor is an honest user at one of their devices. Its own methods fail the test if the device fails.

@@ -40,8 +40,8 @@ type server interface {
 	Info(context.Context, event.Conv) (*wire.Conversation, error)
 	Members(context.Context, wire.Members) (*wire.MembersReply, error)
 	Add(ctx context.Context, conv event.Conv, users ...string) error
-	Remove(ctx context.Context, conv event.Conv, users ...string) error
-	Ban(ctx context.Context, conv event.Conv, user string) error
+	RemoveWith(context.Context, wire.Remove) error
+	BanWith(context.Context, wire.Ban) error
 	Send(context.Context, wire.Send) (*wire.Sent, error)
 	ReportDecrypted(ctx context.Context, conv event.Conv, message event.ID, reason, text string) error
 	UploadFor(context.Context, event.Conv, event.File, io.ReaderAt) (string, error)

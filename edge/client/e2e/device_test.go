@@ -94,13 +94,13 @@ func TestResetKeyNeedsAcceptanceAndAdmission(t *testing.T) {
 
 func TestMemberWhomTheServerRemovedMustBeAdmittedAgain(t *testing.T) {
 	w, alice, bob, _, conv := threeUsers(t)
-	require.NoError(t, bob.server.Remove(t.Context(), conv, "bob"))
+	require.NoError(t, bob.server.RemoveWith(t.Context(), wire.Remove{Conv: conv, Users: []string{"bob"}}))
 	require.False(t, bob.canDecrypt(alice.say(conv, "perhaps the region is behind"), w.home))
 	w.list(conv, "bob")
 	require.Equal(t, MemberAdmitted, alice.states(conv)["bob"])
 
 	w.wait(2 * replicationGrace)
-	require.NoError(t, bob.server.Remove(t.Context(), conv, "bob"))
+	require.NoError(t, bob.server.RemoveWith(t.Context(), wire.Remove{Conv: conv, Users: []string{"bob"}}))
 	alice.say(conv, "he has left")
 	w.list(conv, "bob")
 	bob.refuses(alice.say(conv, "he is back"), CodeNotRecipient)

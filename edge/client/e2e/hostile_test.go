@@ -94,7 +94,7 @@ func TestServerCannotAddAReader(t *testing.T) {
 	direct := alice.direct("bob")
 	w.list(direct, "mallory")
 	require.False(t, mallory.canDecrypt(alice.say(direct, "secret"), w.home))
-	require.NoError(t, mallory.server.Remove(t.Context(), direct, "bob"))
+	require.NoError(t, mallory.server.RemoveWith(t.Context(), wire.Remove{Conv: direct, Users: []string{"bob"}}))
 	_, _, err = alice.Send(t.Context(), Draft{Conv: direct, Text: "secret"})
 	require.Equal(t, CodeNotEncrypted, codeOf(err))
 }
@@ -102,7 +102,7 @@ func TestServerCannotAddAReader(t *testing.T) {
 func TestLeaveCountsBeforeItsEventIsDelivered(t *testing.T) {
 	w, alice, bob, _, conv := threeUsers(t)
 	require.True(t, bob.canDecrypt(alice.say(conv, "before"), w.home))
-	require.NoError(t, bob.server.Remove(t.Context(), conv, "bob")) // without a signed record
+	require.NoError(t, bob.server.RemoveWith(t.Context(), wire.Remove{Conv: conv, Users: []string{"bob"}})) // unsigned
 	require.False(t, bob.canDecrypt(alice.say(conv, "secret"), w.home))
 }
 

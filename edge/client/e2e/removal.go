@@ -19,6 +19,9 @@ type Removal struct {
 	// Goes are the listed members who must be admitted again: this device doubts them, hasn't accepted their key, or
 	// has only the user's word for them.
 	Goes []Member
+	// KeepInvitations, if the caller sets it, keeps the invitations by which the user has joined. They are revoked
+	// otherwise.
+	KeepInvitations bool
 
 	device   *Device
 	conv     event.Conv
@@ -69,14 +72,15 @@ func (d *Device) planRemoval(conv event.Conv, user string, seen shown) (plan *Re
 
 // Remove removes the user, if the server lets this user do that. For the device's own user, it leaves the room.
 func (p *Removal) Remove(ctx context.Context) error {
+	f := wire.Remove{Conv: p.conv, Users: []string{p.user}, KeepInvitations: p.KeepInvitations}
 	if p.user == p.device.user { // only members can upload records
 		if err := p.sign(ctx); err != nil {
 			return err
 		}
-		return p.device.server.Remove(ctx, p.conv, p.user)
+		return p.device.server.RemoveWith(ctx, f)
 	}
 
-	if err := p.device.server.Remove(ctx, p.conv, p.user); err != nil {
+	if err := p.device.server.RemoveWith(ctx, f); err != nil {
 		return err
 	}
 	return p.sign(ctx)
@@ -84,7 +88,8 @@ func (p *Removal) Remove(ctx context.Context) error {
 
 // Ban is Remove, and also keeps the user from returning.
 func (p *Removal) Ban(ctx context.Context) error {
-	if err := p.device.server.Ban(ctx, p.conv, p.user); err != nil {
+	f := wire.Ban{Conv: p.conv, User: p.user, KeepInvitations: p.KeepInvitations}
+	if err := p.device.server.BanWith(ctx, f); err != nil {
 		return err
 	}
 	return p.sign(ctx)

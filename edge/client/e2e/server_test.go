@@ -35,6 +35,8 @@ type world struct {
 	files   map[string][]byte
 	reports []string
 	seq     uint64
+
+	keptInvitations []bool // what each removal and ban has asked for
 }
 
 // region is what one side of a partition knows.
@@ -410,12 +412,14 @@ func (s fakeServer) Add(_ context.Context, conv event.Conv, users ...string) err
 	return s.change(conv, true, users...)
 }
 
-func (s fakeServer) Remove(_ context.Context, conv event.Conv, users ...string) error {
-	return s.change(conv, false, users...)
+func (s fakeServer) RemoveWith(_ context.Context, f wire.Remove) error {
+	s.w.keptInvitations = append(s.w.keptInvitations, f.KeepInvitations)
+	return s.change(f.Conv, false, f.Users...)
 }
 
-func (s fakeServer) Ban(_ context.Context, conv event.Conv, user string) error {
-	return s.change(conv, false, user)
+func (s fakeServer) BanWith(_ context.Context, f wire.Ban) error {
+	s.w.keptInvitations = append(s.w.keptInvitations, f.KeepInvitations)
+	return s.change(f.Conv, false, f.User)
 }
 
 func (s fakeServer) Send(_ context.Context, f wire.Send) (*wire.Sent, error) {

@@ -91,6 +91,18 @@ test('a plan keeps nobody who arrives while the dialog is open', async (t) => {
   assert.deepEqual(await states(alice, conv), { alice: 'member', carol: 'member', eve: 'pending' });
 });
 
+test('a removal or a ban keeps the invitation only if it is asked to', async (t) => {
+  const server = serveWithoutTimers(t);
+  const [alice] = await server.users('alice', 'bob', 'carol', 'dan', 'eve');
+  const { id: conv } = await alice.createRoom({ members: ['bob', 'carol', 'dan', 'eve'] });
+  await alice.remove(conv, 'bob');
+  await alice.remove(conv, 'carol', { keepInvitations: true });
+  await (await alice.planRemoval(conv, 'dan')).remove({ keepInvitations: true });
+  await (await alice.planRemoval(conv, 'eve')).ban({ keepInvitations: true });
+  const sent = server.requests.filter((frame) => ['remove', 'ban'].includes(frame.t));
+  assert.deepEqual(sent.map((frame) => frame.keep_invitations), [undefined, true, true, true]);
+});
+
 test("a room's only member keeps it after a reset on an approved device, and only there", async (t) => {
   const server = serveWithoutTimers(t);
   const [alice, bob] = await server.users('alice', 'bob');

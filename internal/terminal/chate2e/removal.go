@@ -19,14 +19,27 @@ func cutConfirmation(words []string) (args []string, shown string) {
 	return words, ""
 }
 
+// KeepLink is the word with which a removal keeps the invite links that its users joined with.
+const KeepLink = "--keep-link"
+
+// CutKeepLink returns the words of a command without KeepLink, and reports whether it was among them.
+func CutKeepLink(words []string) (rest []string, isFound bool) {
+	rest = slices.DeleteFunc(slices.Clone(words), func(word string) bool { return word == KeepLink })
+	return rest, len(rest) < len(words)
+}
+
 func (c *call) remove(ctx context.Context) (Result, error) {
-	args, shown := cutConfirmation(c.args)
+	args, keepsLinks := CutKeepLink(c.args)
+	args, shown := cutConfirmation(args)
 	users, err := c.roomUsers(args)
 	if err != nil {
 		return Result{}, err
 	}
 	names := strings.Join(users, ", ")
 	question := Result{Title: "Remove " + names + "?", Confirm: append([]string{"remove"}, users...)}
+	if keepsLinks {
+		question.Confirm = append(question.Confirm, KeepLink)
+	}
 	return c.takeOut(ctx, users, shown, question, "Removed "+names+".")
 }
 
@@ -55,6 +68,7 @@ func (c *call) takeOut(
 		if err != nil {
 			return Result{}, err
 		}
+		plan.KeepInvitations = slices.Contains(c.args, KeepLink)
 		plans = append(plans, plan)
 	}
 

@@ -36,9 +36,7 @@ func commands() []command {
 		{"unblock", "[USER]", "Unblock a user", 0, func(m *model, users []string) (tea.Cmd, error) {
 			return m.block(users, false)
 		}},
-		{"remove", "USER...", "Remove people from this room", 1, func(m *model, users []string) (tea.Cmd, error) {
-			return m.changeMembers(users, "Removed %s.", m.amongMembers(m.signed("remove", m.client.Remove)))
-		}},
+		{"remove", "USER...", "Remove people from this room", 1, (*model).remove},
 		{"name", "NAME", "Rename this room", 1, (*model).rename},
 		{"topic", "[TOPIC]", "Set or clear the topic", 0, (*model).setTopic},
 		{"owner", "USER...", "Promote members to owners", 1, func(m *model, users []string) (tea.Cmd, error) {

@@ -191,13 +191,13 @@ func (m *model) showResult(conv event.Conv, r chate2e.Result) {
 }
 
 // signed returns a change of members that is plain in a plain conversation, and otherwise runs a command that signs it.
-func (m *model) signed(command string, plain roomChange) roomChange {
+func (m *model) signed(plain roomChange, command ...string) roomChange {
 	return func(ctx context.Context, conv event.Conv, users ...string) error {
 		if !conv.IsEncrypted() {
 			return plain(ctx, conv, users...)
 		}
 
-		r, err := m.encryption.Run(ctx, conv, append([]string{command}, users...)...)
+		r, err := m.encryption.Run(ctx, conv, slices.Concat(command, users)...)
 		if len(r.Lines) > 0 { // there is more to say than that it is done
 			m.inbox.put(answerMsg(func(m *model) tea.Cmd {
 				m.showResult(conv, r)

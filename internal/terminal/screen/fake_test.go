@@ -150,8 +150,11 @@ func (f *fake) AddByName(_ context.Context, _ event.Conv, names ...string) error
 	return f.recordNames(names)
 }
 
-func (f *fake) Remove(_ context.Context, _ event.Conv, users ...string) error {
-	return f.recordNames(users)
+func (f *fake) RemoveWith(_ context.Context, request wire.Remove) error {
+	if request.KeepInvitations {
+		return f.recordNames(append(request.Users, "keeping the link"))
+	}
+	return f.recordNames(request.Users)
 }
 
 func (f *fake) recordNames(names []string) error {

@@ -9,6 +9,7 @@ import (
 	tea "charm.land/bubbletea/v2"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/terminal/chate2e"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -22,7 +23,7 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 
 	before := c.delivered
 	return m.request(func(ctx context.Context) answerMsg {
-		err := m.signed("leave", m.client.Remove)(ctx, c.conv, m.user)
+		err := m.signed(m.plainRemoval(false), "leave")(ctx, c.conv, m.user)
 		return func(m *model) tea.Cmd {
 			switch {
 			case errors.Is(err, errAsked):
@@ -36,6 +37,27 @@ func (m *model) leave([]string) (tea.Cmd, error) {
 			return nil
 		}
 	}), nil
+}
+
+// remove removes the members whom words name from the open room. They may include chate2e.KeepLink.
+func (m *model) remove(words []string) (tea.Cmd, error) {
+	names, keepsLinks := chate2e.CutKeepLink(words)
+	if len(names) == 0 {
+		return nil, userError("Usage: /remove [" + chate2e.KeepLink + "] USER...")
+	}
+
+	command := []string{"remove"}
+	if keepsLinks {
+		command = append(command, chate2e.KeepLink)
+	}
+	return m.changeMembers(names, "Removed %s.", m.amongMembers(m.signed(m.plainRemoval(keepsLinks), command...)))
+}
+
+// plainRemoval returns the change that removes users from a conversation that isn't encrypted.
+func (m *model) plainRemoval(keepsLinks bool) roomChange {
+	return func(ctx context.Context, conv event.Conv, users ...string) error {
+		return m.client.RemoveWith(ctx, wire.Remove{Conv: conv, Users: users, KeepInvitations: keepsLinks})
+	}
 }
 
 // announceAddition says who has added this user to a room, unless a block silences them. If the server can't tell, it

@@ -40,7 +40,7 @@ type clientAPI interface {
 	Configure(context.Context, wire.Configure) error
 	DeleteRoom(context.Context, event.Conv) error
 	AddByName(context.Context, event.Conv, ...string) error
-	Remove(context.Context, event.Conv, ...string) error
+	RemoveWith(context.Context, wire.Remove) error
 	Block(context.Context, event.Conv) error
 	Unblock(context.Context, event.Conv) error
 	Blocks(context.Context) (*wire.Blocks, error)

@@ -72,7 +72,8 @@ func namedIn(events ...*event.Event) (users []string) {
 			users = append(users, strings.Fields(names)...)
 		case event.KindSetting:
 			user, _ := event.ParseBan(e.Text)
-			users = append(users, user)
+			inviter, invited := event.ParseRevoked(e.Text)
+			users = append(users, user, inviter, invited)
 		}
 	}
 	return slices.DeleteFunc(users, func(name string) bool { return !hasProfile(name) })
@@ -188,6 +189,11 @@ func (m *model) roomChangeText(e *event.Event) string {
 			named.Text += " " + strings.ReplaceAll(m.name(user), " ", space)
 		}
 	}
+	if inviter, user := event.ParseRevoked(e.Text); e.Kind == event.KindSetting && user != "" {
+		named.Text = event.RevokedSetting(
+			strings.ReplaceAll(m.name(inviter), " ", space), strings.ReplaceAll(m.name(user), " ", space))
+	}
+
 	text := client.RoomChange(&named)
 	if user, _ := event.ParseBan(e.Text); e.Kind == event.KindSetting && user != "" {
 		text = strings.TrimSuffix(text, user) + m.name(user)

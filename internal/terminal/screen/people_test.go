@@ -140,6 +140,8 @@ func TestTypedDisplayNamesMeanTheirUsers(t *testing.T) {
 		p.enter(`/remove "zoë park", @BORIS`)
 		require.Equal(t, []string{"u7", "boris"}, p.named)
 		require.Contains(t, p.screen(), "Removed Zoë Park, boris.")
+		p.enter("/remove --keep-link @BORIS")
+		require.Equal(t, []string{"boris", "keeping the link"}, p.named)
 		p.enter(`/block "Bob Lee"`)
 		require.True(t, p.blocked[dm.ID])
 		p.enter("/remove Sam")

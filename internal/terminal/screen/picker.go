@@ -138,5 +138,5 @@ func (m *model) addPeople(names []string) (tea.Cmd, error) {
 	add := func(ctx context.Context, conv event.Conv, names ...string) error {
 		return m.withMatches(ctx, m.client.AddByName(ctx, conv, names...), names, again)
 	}
-	return m.change(names, "Added "+m.nameList(names)+".", m.signed("add", add))
+	return m.change(names, "Added "+m.nameList(names)+".", m.signed(add, "add"))
 }

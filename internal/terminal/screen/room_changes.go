@@ -60,7 +60,7 @@ func applySetting(about *wire.Conversation, text string) bool {
 		about.Announcement = word == event.SettingAnnouncement
 	case event.SettingArchived, event.SettingUnarchived:
 		about.Archived = word == event.SettingArchived
-	case event.SettingDefault, event.SettingOptional, event.SettingBanned, event.SettingUnbanned:
+	case event.SettingDefault, event.SettingOptional, event.SettingBanned, event.SettingUnbanned, event.SettingRevoked:
 	default:
 		return false
 	}

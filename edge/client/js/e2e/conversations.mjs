@@ -537,32 +537,33 @@ export class Conversations {
     return {
       stays: others.filter((member) => plan?.stays.has(this.#nameOf(member.user)) && !goes.includes(member)),
       goes,
-      remove: () => this.#remove(conv, user, false, shown),
-      ban: () => this.#remove(conv, user, true, shown),
+      remove: ({ keepInvitations = false } = {}) => this.#remove(conv, user, { ban: false, keepInvitations }, shown),
+      ban: ({ keepInvitations = false } = {}) => this.#remove(conv, user, { ban: true, keepInvitations }, shown),
     };
   }
 
   /**
    * @param {string} conv
    * @param {string} user
-   * @param {boolean} isBan
+   * @param {{ban: boolean, keepInvitations: boolean}} options
    */
-  async remove(conv, user, isBan) {
+  async remove(conv, user, options) {
     // This comes before the frame, which tells the server when to slip in an addition.
     const shown = isDirect(conv) ? undefined : this.#shown.get(conv) ?? this.#snapshot(conv, await this.#survey(conv));
-    await this.#remove(conv, user, isBan, shown);
+    await this.#remove(conv, user, options, shown);
   }
 
   /**
    * @param {string} conv
    * @param {string} user
-   * @param {boolean} isBan
+   * @param {{ban: boolean, keepInvitations: boolean}} options
    * @param {Shown} [shown]
    */
-  async #remove(conv, user, isBan, shown) {
+  async #remove(conv, user, { ban, keepInvitations }, shown) {
     // Only a member can upload a record, and a removal that the server would refuse must not be signed.
     if (shown && user === this.#user) await this.#signRemoval(conv, user, shown);
-    await this.#request(isBan ? { t: 'ban', conv, user } : { t: 'remove', conv, users: [user] });
+    const keep = keepInvitations && { keep_invitations: true };
+    await this.#request(ban ? { t: 'ban', conv, user, ...keep } : { t: 'remove', conv, users: [user], ...keep });
     this.invalidate(conv);
     if (shown && user !== this.#user) await this.#signRemoval(conv, user, shown);
   }

@@ -401,8 +401,8 @@ export class Encryption {
    * @param {string} conv
    * @param {string} user
    */
-  remove(conv, user, { ban = false } = {}) {
-    return this.#conversations.remove(conv, user, ban);
+  remove(conv, user, { ban = false, keepInvitations = false } = {}) {
+    return this.#conversations.remove(conv, user, { ban, keepInvitations });
   }
 
   /**
@@ -415,7 +415,7 @@ export class Encryption {
 
   /** @param {string} conv */
   leave(conv) {
-    return this.#conversations.remove(conv, this.#user, false);
+    return this.#conversations.remove(conv, this.#user, { ban: false, keepInvitations: false });
   }
 
   // ---- messages and calls

@@ -130,8 +130,13 @@ export interface Removal {
   /** Those who must be admitted again, for example because this device hasn't accepted their key. Show them too. */
   goes: Member[];
   /** For this device's own user, it leaves the room. */
-  remove(): Promise<void>;
-  ban(): Promise<void>;
+  remove(options?: RemovalOptions): Promise<void>;
+  ban(options?: RemovalOptions): Promise<void>;
+}
+
+export interface RemovalOptions {
+  /** Keeps the invitations by which the user has joined. They are revoked otherwise. */
+  keepInvitations?: boolean;
 }
 
 export interface NewRoom {
@@ -340,7 +345,7 @@ export class Encryption {
    */
   sendWithout(conv: string, users: string[]): Promise<void>;
   /** Of those whom the user admitted, the ones that `members` returned as `member` remain. Others become `pending`. */
-  remove(conv: string, user: string, options?: { ban?: boolean }): Promise<void>;
+  remove(conv: string, user: string, options?: RemovalOptions & { ban?: boolean }): Promise<void>;
   leave(conv: string): Promise<void>;
   /** Prepares `remove` or `leave` for a confirmation dialog. */
   planRemoval(conv: string, user: string): Promise<Removal>;
