@@ -235,7 +235,11 @@ export class Scripted {
         break;
       case 'pins': answer({ t: 'page', conv: conv.id, events: (conv.pins ?? []).map((ref) => conv.events.find((e) => `${e.origin}/${e.seq}` === ref)), more: false }); break;
       case 'add': this.#join(conv, session.user, frame.users); answer({ t: 'ok' }); break;
-      case 'remove': this.remove(session.user, conv.id, frame.users); answer({ t: 'ok' }); break;
+      case 'remove':
+        conv.keepsInvitations = frame.keep_invitations;
+        this.remove(session.user, conv.id, frame.users);
+        answer({ t: 'ok' });
+        break;
       case 'block': case 'unblock': conv.settings.blocked = t === 'block'; answer({ t: 'ok' }); break;
       case 'activity': answer({ t, items: [] }); break;
       case 'blocks': answer({ t }); break;
@@ -247,6 +251,7 @@ export class Scripted {
       case 'report': (conv.reports ??= []).push(frame); answer({ t: 'ok' }); break;
       case 'bans': answer({ t: 'bans', conv: conv.id, bans: conv.bans ?? [], more: false }); break;
       case 'ban': case 'unban':
+        conv.keepsInvitations = frame.keep_invitations;
         conv.bans = (conv.bans ?? []).filter(({ user }) => user !== frame.user);
         this.send(session.user, conv.id, { kind: 'setting', text: `${t}ned ${frame.user}` });
         if (t === 'ban') {

@@ -144,6 +144,12 @@ test('people who join one after the other share a line', () => {
   ]);
 });
 
+test('the room says whose invite link was revoked, and why', () => {
+  const revoked = event('u', 2, 1, { kind: 'setting', text: 'revoked ann ben', from: '@admin' });
+  assert.deepEqual(itemsOf([revoked]).map(({ text }) => text),
+    ['ann’s invite link was revoked because ben joined with it and has lost access']);
+});
+
 test('a ban has one notice', () => {
   const events = [['setting', 'banned ben'], ['leave', 'ben:ci'], ['leave', 'ben'], ['leave', 'cem']]
     .map(([kind, text], i) => event('u', i + 2, i, { kind, text, from: 'ann' }));

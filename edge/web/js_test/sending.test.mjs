@@ -160,6 +160,20 @@ test('setting the time of day neither delays what is to be sent nor changes how 
   assert.equal(t.conv.log.events.at(-1).took, 12);
 });
 
+test('a removal or a ban keeps the invite link only if it is asked to', async () => {
+  const t = await Tab.start();
+  for (const [type, change, keeps] of [
+    ['remove', () => t.client.remove(CONV, ['carol']), undefined],
+    ['remove', () => t.client.remove(CONV, ['carol'], { keepInvitations: true }), true],
+    ['ban', () => t.client.ban(CONV, 'carol'), undefined],
+    ['ban', () => t.client.ban(CONV, 'carol', { keepInvitations: true }), true],
+  ]) {
+    const done = change();
+    assert.equal((await t.socket.answer(type, { t: 'ok' })).keep_invitations, keeps);
+    await done;
+  }
+});
+
 test('changes of members, roles and names wait as long as told, and are repeated', async () => {
   const t = await Tab.start();
   const slower = { t: 'error', code: 'rate_limited', message: 'slower', retry_ms: 250 };

@@ -149,6 +149,15 @@ func TestTypedDisplayNamesMeanTheirUsers(t *testing.T) {
 	})
 }
 
+func TestRevokedLinkIsAnnouncedWithDisplayNames(t *testing.T) {
+	perform(t, Config{}, func(t *testing.T, p *play) {
+		p.joinTeam()
+		e := &event.Event{From: event.Administrator, Kind: event.KindSetting, Text: event.RevokedSetting("u7", "bob")}
+		require.Equal(t, "Zoë Park's invite link was revoked because Bob Lee joined with it and has lost access",
+			p.model.roomChangeText(e))
+	})
+}
+
 func TestTabCompletesNamesAndCommands(t *testing.T) {
 	perform(t, Config{}, func(t *testing.T, p *play) {
 		p.joinTeam()

@@ -291,12 +291,13 @@ test('a reported message stays text, and a ban closes all of its reports', async
   assert.equal(await cards.locator('blockquote :is(img, a, strong)').count(), 0);
   assert.deepEqual(await cards.last().locator('.secondary').allTextContents(), ['Dismiss']); // deleted, and direct
   await alice.button('Ban from room…').first().click();
-  await alice.dialog.getByRole('checkbox').check();
+  await alice.dialog.getByRole('checkbox', { name: 'Also delete the message' }).check();
+  await alice.dialog.getByRole('checkbox', { name: 'Keep the invite link they joined with' }).check();
   await alice.answer('Ban');
   await alice.sees('bob was banned.');
   await hasFocus(alice.page.locator('.listing'));
   assert.equal(await cards.count(), 1);
-  assert.deepEqual(alice.sent('rooms/ban'), [{ room: LAUNCH, user: 'bob' }]);
+  assert.deepEqual(alice.sent('rooms/ban'), [{ room: LAUNCH, user: 'bob', keep_invitations: true }]);
   assert.deepEqual(alice.sent('reports/resolve'), [{ report: '1', outcome: 'deleted' }]);
   await alice.page.getByRole('radio', { name: 'Closed' }).check();
   await alice.sees('Message deleted by alice');

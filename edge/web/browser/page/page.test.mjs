@@ -192,8 +192,10 @@ test('the owner of a room removes a member, and adds them again', async () => {
   await page.getByRole('button', { name: 'Members' }).click();
   const row = page.locator('[data-user="bob"]');
   await alice.manage('bob', 'Remove from room…');
+  await page.getByRole('checkbox', { name: 'Keep the invite link they joined with' }).check();
   await alice.answer('Remove');
   await row.waitFor({ state: 'detached' });
+  assert.equal(world.conversations.get(id).keepsInvitations, true);
   assert.deepEqual(world.conversations.get(id).users, users.filter((user) => user !== 'bob'));
   await page.getByRole('textbox', { name: 'Add people' }).fill('bob');
   await page.getByRole('button', { name: 'Add', exact: true }).click();

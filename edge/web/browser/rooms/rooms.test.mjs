@@ -207,8 +207,10 @@ test('an owner reports a message, bans its author, and lifts the ban', async () 
   await button('Members').click();
   await alice.manage('bob', 'Ban from room…');
   await audit('the question before a ban');
+  await page.getByRole('checkbox', { name: 'Keep the invite link they joined with' }).check();
   await button('Ban').click();
   await page.locator('.notice', { hasText: 'alice banned bob' }).waitFor({ state: 'attached' });
+  assert.equal(world.conversations.get(id).keepsInvitations, true);
   await button('Unban bob').waitFor();
   await audit('the banned people');
   await button('Unban bob').click();

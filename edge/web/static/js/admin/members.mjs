@@ -4,6 +4,7 @@ import { h } from '../shared/dom.mjs';
 import { hasRegions } from '../state/settings.mjs';
 import { confirm } from './confirm.mjs';
 import { dialog } from './english.mjs';
+import { keepLinkChoice } from './keep_link.mjs';
 import { Listing, table } from './listing.mjs';
 import { actionMenu, identity, moment, rowButton, switcher } from './parts.mjs';
 
@@ -16,6 +17,10 @@ import { actionMenu, identity, moment, rowButton, switcher } from './parts.mjs';
 /** What a ban does, for its confirmation. */
 export const BAN_EFFECT = 'They and their bots will be removed from the room. '
   + 'They can’t rejoin, even with an invitation, until they’re unbanned.';
+
+/** What a ban does to the user's invite link. */
+export const BAN_LINK_EFFECT = 'Otherwise, any link they used for a private room is revoked, so they can’t return '
+  + 'under another name.';
 
 /**
  * @param {Admin} admin
@@ -43,20 +48,23 @@ export function showMembers(admin, room, onChange) {
  * @param {OnMember} onMember
  */
 function memberList(admin, room, onMember) {
-  const ban = (/** @type {string} */ user) => confirm(admin, {
-    title: `Ban ${user} from ${admin.roomName(room)}?`,
-    body: [BAN_EFFECT],
-    label: 'Ban',
-    isDestructive: true,
-    async run() {
-      await admin.send('rooms/ban', { room, user });
-      const isTheirBot = (/** @type {Member} */ member) => Boolean(member.bot)
-        && member.user.slice(0, member.user.lastIndexOf(':')) === user;
-      const removed = list.remove((member) => member.user === user || isTheirBot(member));
-      onMember(user, { removed });
-      return { message: `${user} was banned.` };
-    },
-  });
+  const ban = (/** @type {string} */ user) => {
+    const link = keepLinkChoice(BAN_LINK_EFFECT);
+    confirm(admin, {
+      title: `Ban ${user} from ${admin.roomName(room)}?`,
+      body: [BAN_EFFECT, link.el],
+      label: 'Ban',
+      isDestructive: true,
+      async run() {
+        await admin.send('rooms/ban', { room, user, ...link.fields });
+        const isTheirBot = (/** @type {Member} */ member) => Boolean(member.bot)
+          && member.user.slice(0, member.user.lastIndexOf(':')) === user;
+        const removed = list.remove((member) => member.user === user || isTheirBot(member));
+        onMember(user, { removed });
+        return { message: `${user} was banned.` };
+      },
+    });
+  };
   const setRole = (/** @type {Member} */ member, /** @type {boolean} */ isOwner) => confirm(admin, {
     title: isOwner ? `Make ${member.user} an owner?` : `Remove ${member.user} as an owner?`,
     body: ['Owners can change the room’s settings, remove members, and delete messages or the whole room.'],

@@ -5,8 +5,9 @@ import { toggle } from '../dialogs/controls.mjs';
 import { revokeBot } from './bots.mjs';
 import { confirm } from './confirm.mjs';
 import { bytes, exactTime } from './english.mjs';
+import { keepLinkChoice } from './keep_link.mjs';
 import { Listing } from './listing.mjs';
-import { BAN_EFFECT } from './members.mjs';
+import { BAN_EFFECT, BAN_LINK_EFFECT } from './members.mjs';
 import { actionMenu, button, identity, moment, reporting, switcher, tag, userLink } from './parts.mjs';
 import { deactivate } from './users.mjs';
 
@@ -174,14 +175,15 @@ function deleteMessage(admin, r, close) {
  */
 function ban(admin, { room, author, content }, close) {
   let deletes = false;
+  const link = keepLinkChoice(BAN_LINK_EFFECT);
   confirm(admin, {
     title: `Ban ${author} from ${admin.roomName(room)}?`,
     body: [BAN_EFFECT, content !== 'deleted' && toggle('Also delete the message', 'This can’t be undone.', deletes,
-      (/** @type {boolean} */ isOn) => { deletes = isOn; })],
+      (/** @type {boolean} */ isOn) => { deletes = isOn; }), link.el],
     label: 'Ban',
     isDestructive: true,
     async run() {
-      await admin.send('rooms/ban', { room, user: author });
+      await admin.send('rooms/ban', { room, user: author, ...link.fields });
       await close(deletes ? 'deleted' : 'resolved');
       return { message: `${author} was banned.` };
     },

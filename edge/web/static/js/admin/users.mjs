@@ -9,6 +9,7 @@ import { hasAccounts } from '../views/view_signin.mjs';
 import { confirm } from './confirm.mjs';
 import { bytes, exactTime, number } from './english.mjs';
 import { exportUser } from './export.mjs';
+import { keepLinkChoice } from './keep_link.mjs';
 import { Listing, table } from './listing.mjs';
 import { actionMenu, counted, group, moment, searchLink, tag } from './parts.mjs';
 import { userIdentity, userSource } from './sources.mjs';
@@ -178,14 +179,16 @@ function signOut(admin, user, onChange) {
  * @param {OnChange} [onChange]
  */
 export function deactivate(admin, user, onChange) {
+  const link = keepLinkChoice('Otherwise, any link they used is revoked, so they can’t return under another name.');
   confirm(admin, {
     title: `Deactivate ${user}?`,
     body: ['They’ll be signed out and can’t sign in until you reactivate them. Their messages and files stay.',
-      'Their bots and invitations are revoked, and they stop owning their rooms. Reactivation doesn’t restore these.'],
+      'Their bots and invitations are revoked, and they stop owning their rooms. Reactivation doesn’t restore these.',
+      link.el],
     label: 'Deactivate',
     isDestructive: true,
     async run() {
-      const result = await admin.send('deactivate', { user });
+      const result = await admin.send('deactivate', { user, ...link.fields });
       onChange?.({ deactivated: true, online: false, bots: 0 });
       return { ...result, message: `${user} was deactivated.` };
     },

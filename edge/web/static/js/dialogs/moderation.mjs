@@ -7,6 +7,7 @@ import { authorOf, plain } from '../shared/markdown.mjs';
 import { contentOf } from '../state/items.mjs';
 import { dialog, form } from '../views/view_dialog.mjs';
 import { remarks } from '../views/view_text.mjs';
+import { keepLinkChoice } from './keep_link.mjs';
 
 /** @import { Client } from '../state/client.mjs' */
 /** @import { Conversation } from '../state/conversation.mjs' */
@@ -70,11 +71,12 @@ export function confirmBan(client, c, user) {
   }
   const name = client.profiles.name(user);
   const who = h('span', { dir: 'auto' }, h('bdi', {}, name), name !== user && ` (${user})`);
+  const link = keepLinkChoice(c);
   const el = form(tAs('verb', 'Ban'), async () => {
-    await client.ban(c.id, user);
+    await client.ban(c.id, user, link.options);
     box.close();
   }, h('p', {}, rich('{name} and their bots will be removed from this room. '
-    + 'They can’t rejoin, even with an invite link, until they’re unbanned.', { name: who })));
+    + 'They can’t rejoin, even with an invite link, until they’re unbanned.', { name: who })), link.el);
   el.classList.add('destructive');
   const box = dialog(t('Ban from this room?'), el);
 }

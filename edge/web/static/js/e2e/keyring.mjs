@@ -146,11 +146,11 @@ export class Keyring {
   /**
    * Sends an `add`, `remove` or `ban` frame, and signs the change. A removal that this device can't sign is signed by
    * the next member who sends a message.
-   * @param {{t: string, conv: string, users?: string[], user?: string}} frame
+   * @param {{t: string, conv: string, users?: string[], user?: string, keep_invitations?: boolean}} frame
    */
-  async changeMembers({ t, conv, user = '', users = [user] }) {
+  async changeMembers({ t, conv, user = '', users = [user], keep_invitations: keepInvitations = false }) {
     if (t === 'add') await this.noting(this.e2e.add(conv, users));
-    else for (const member of users) await this.e2e.remove(conv, member, { ban: t === 'ban' });
+    else for (const member of users) await this.e2e.remove(conv, member, { ban: t === 'ban', keepInvitations });
   }
 
   /** Tries to tell the user's other devices that this one signs out. If that fails, it only stays in their list. */

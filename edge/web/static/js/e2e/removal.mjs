@@ -4,6 +4,7 @@
 import { when } from '../shared/format.mjs';
 import { t, tAs } from '../shared/i18n.mjs';
 import { deviceLabel } from '../shared/device_label.mjs';
+import { keepLinkChoice } from '../dialogs/keep_link.mjs';
 import { confirmed, listOf, memberList } from './parts.mjs';
 import { withTranslatedErrors } from './sentences.mjs';
 
@@ -39,6 +40,7 @@ export async function removeMember(client, { e2e }, c, user, isBan) {
     });
   }
   const loss = t('{name} won’t be able to read new messages in this room.', { name: client.profiles.name(user, c.id) });
+  const link = keepLinkChoice(c);
   return confirmed(isBan ? t('Ban from this room?') : t('Remove from this room?'), [
     isBan ? `${loss} ${t('They can’t rejoin, even with an invite link, until they’re unbanned.')}` : loss,
     ...stays
@@ -46,7 +48,8 @@ export async function removeMember(client, { e2e }, c, user, isBan) {
       : [],
     ...goes,
     ...stays || goes.length > 0 ? [] : [t('No other member is here through them.')],
-  ], isBan ? tAs('verb', 'Ban') : t('Remove'), () => (isBan ? plan.ban() : plan.remove()));
+    ...link.el ? [link.el] : [],
+  ], isBan ? tAs('verb', 'Ban') : t('Remove'), () => (isBan ? plan.ban(link.options) : plan.remove(link.options)));
 }
 
 /**

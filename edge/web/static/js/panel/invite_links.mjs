@@ -67,5 +67,6 @@ export function inviteLinks(client, c) {
     el,
     update: () => { el.hidden = !c.isActive; },
     load: () => load().catch(() => {}), // the member list reports what goes wrong
+    onEvent: ({ kind, text = '' }) => kind === 'setting' && text.startsWith('revoked ') && load().catch(() => {}),
   };
 }

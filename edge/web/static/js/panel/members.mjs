@@ -7,6 +7,7 @@ import { keyOf } from '../shared/names.mjs';
 import { Lookup } from '../state/lookup.mjs';
 import { KEEP_TYPING } from '../state/profiles.mjs';
 import { form, menu } from '../views/view_dialog.mjs';
+import { keepLinkChoice } from '../dialogs/keep_link.mjs';
 import { confirmBan, confirmSignedRemoval } from '../dialogs/moderation.mjs';
 import { people } from '../dialogs/people_field.mjs';
 import { bans } from './bans.mjs';
@@ -162,11 +163,14 @@ function row(client, c, face) {
   const changeRole = () => client.role(c.id, [user], isOwner ? 'member' : 'owner')
     .catch((error) => client.on.notice(error.message));
   const fullName = () => h('bdi', {}, h('bdi', {}, name), hasUsername && ` (${user})`);
-  const remove = () => confirm(t('Remove from this room?'), [
-    h('span', {}, isBot ? rich('{name} will lose access to this room.', { name: fullName() })
-      : rich('{name} and their bots will lose access to this room.', { name: fullName() })),
-    c.isPublic && !isBot ? ` ${t('They can join again, unless you ban them.')}` : '',
-  ], t('Remove'), () => client.remove(c.id, [user]));
+  const remove = () => {
+    const link = keepLinkChoice(c);
+    confirm(t('Remove from this room?'), [
+      h('span', {}, isBot ? rich('{name} will lose access to this room.', { name: fullName() })
+        : rich('{name} and their bots will lose access to this room.', { name: fullName() })),
+      c.isPublic && !isBot ? ` ${t('They can join again, unless you ban them.')}` : '',
+    ], t('Remove'), () => client.remove(c.id, [user], link.options), link.el);
+  };
   const removeSigned = () => confirmSignedRemoval(client, c, user, false);
   /** @type {import('../views/view_dialog.mjs').Entry[][]} */
   const groups = [[['shield', isOwner ? t('Make member') : t('Make owner'), changeRole]], [

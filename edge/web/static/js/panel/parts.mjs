@@ -15,12 +15,13 @@ export const PRESENCE = { online: t('Online'), away: t('Away') };
  * @param {(string | HTMLElement | false)[]} consequences
  * @param {string} label
  * @param {() => Promise<unknown>} work
+ * @param {HTMLElement | false} [choice] a control below the consequences
  */
-export function confirm(title, consequences, label, work) {
+export function confirm(title, consequences, label, work, choice = false) {
   const el = form(label, async () => {
     await work();
     box.close();
-  }, h('p', {}, consequences));
+  }, h('p', {}, consequences), choice);
   el.classList.add('destructive');
   const box = dialog(title, el);
 }

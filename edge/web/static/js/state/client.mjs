@@ -419,17 +419,17 @@ export class Client {
     await this.#changeMembers({ t: 'add', conv, users, display_names: true });
   }
 
-  async remove(conv, users) {
+  async remove(conv, users, { keepInvitations = false } = {}) {
     const before = new Map(this.get(conv)?.log.cursor);
-    await this.#changeMembers({ t: 'remove', conv, users });
+    await this.#changeMembers({ t: 'remove', conv, users, ...keepInvitations && { keep_invitations: true } });
     const c = this.get(conv);
     const mayBeBack = c?.direct && !Cursor.covers(before, c.log.cursor); // the server's mark says whether it is
     if (c && users.includes(this.me) && !mayBeBack) c.member = false;
     this.on.changed();
   }
 
-  async ban(conv, user) {
-    await this.#changeMembers({ t: 'ban', conv, user });
+  async ban(conv, user, { keepInvitations = false } = {}) {
+    await this.#changeMembers({ t: 'ban', conv, user, ...keepInvitations && { keep_invitations: true } });
   }
 
   // changeMembers sends such a request. In an encrypted room, the change is also signed.

@@ -19,6 +19,7 @@ const SETTINGS = new Map(Object.entries({
   optional: {},
   banned: {},
   unbanned: {},
+  revoked: {},
 }));
 
 export class Effects {

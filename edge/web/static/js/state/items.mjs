@@ -329,6 +329,12 @@ function settingChange({ name, isAdministrator }, text, nameOf) {
     return isAdministrator ? t('An administrator unbanned {member}', values) : t('{name} unbanned {member}', values);
   }
 
+  const [, inviter, invited] = /^revoked (\S+) (\S+)$/.exec(text) ?? [];
+  if (invited) {
+    return t('{name}’s invite link was revoked because {member} joined with it and has lost access',
+      { name: nameOf(inviter), member: nameOf(invited) });
+  }
+
   const setting = SETTINGS.get(text);
   if (!setting) return OPERATOR_SETTINGS.get(text) ?? '';
   return isAdministrator ? setting.byAdministrator : setting.byMember(name);
