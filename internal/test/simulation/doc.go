@@ -31,7 +31,8 @@
 //   - restrictions-win: Nobody holds a right that was withdrawn, unless a region that knew of the withdrawal granted it
 //     again. A replaced password or a revoked token signs nobody in. A bot's token or an invitation ends with any
 //     revocation or deactivation of its creator that its region hadn't seen. So does a reset link, which also ends with
-//     its creator's role. A new password ends the session that has set it.
+//     its creator's role. A new password ends the session that has set it. An invitation also ends with the exclusion
+//     of someone whom it has admitted, and admits nobody who was removed since its creation (exclusions.go).
 //   - deleted-for-good: Deleted, erased and expired messages stay empty, in former replicas and the database too.
 //     Their files and an erased password are gone.
 //   - only-members-read: Nobody has received a message, name or topic whose region knew that they were excluded,

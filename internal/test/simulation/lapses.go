@@ -14,6 +14,9 @@ func (r *run) expect(a *authority, f fact) (verdict, bool) {
 	if x := r.revocationOf(a, f); x != nil {
 		return verdict{value: no, because: x, despite: concurrentRace}, true
 	}
+	if x := exclusionBehind(a, f); x != nil {
+		return verdict{value: no, because: x}, true
+	}
 	if f.kind == isPinned {
 		if mustBeGone, _ := r.isGone(r.posts[f.item]); mustBeGone {
 			return verdict{value: no}, true
@@ -117,7 +120,7 @@ func (r *run) mayHaveEnded(a *authority, f fact, setUp *decision) bool {
 		return true
 	}
 	if f.room != "" { // an invitation, which only one region stores
-		return mayHaveLeft(a, f.room, f.name) || r.mayHaveLostInvitation(setUp)
+		return mayHaveLeft(a, f.room, f.name) || mayBeRevokedByExclusion(a, f) || r.mayHaveLostInvitation(setUp)
 	}
 	return slices.ContainsFunc(a.attempts[botOf(f.name)], isUnseen)
 }

@@ -114,7 +114,7 @@ func (r *run) checkFacts(a *authority, o observations) (all []Violation) {
 			all = append(all, r.checkValue(a, f, first, value)...)
 		}
 	}
-	return all
+	return append(all, r.checkReturns(a)...)
 }
 
 // checkValue returns the violation for the value of a fact, if there is one.

@@ -17,6 +17,7 @@ import (
 var scriptedVerbs = []verb{
 	{"smuggle", topicScripted, 0, byAuthor, args(argMessage, "reaction|mention|deletion|repetition"), smuggle},
 	{"miscall", topicScripted, 0, byMember, args(argConv, argMember, argNewMessage), miscall},
+	{keepingVerb, topicScripted, 0, byOwner, args(argRoom, argMember), removeKeepingLink},
 }
 
 // smuggle tries to make a reaction or a deletion serve as a message. The actor's home must know that they can't post. A
