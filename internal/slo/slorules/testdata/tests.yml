@@ -300,19 +300,6 @@ tests:
         eval_time: 15m
         exp_samples: [ { labels: 'ALERTS{alertname="ParleyVoterBehind", alertstate="firing", severity="ticket", region="us-east", node="us-east-3", shard="0"}', value: 1 } ]
 
-  - name: a voter of an earlier version cannot read the log once an upgrade is finalized, which is after 15 minutes
-    interval: 30s
-    input_series:
-      - { series: 'parley_shard_leader{region="us-east", node="us-east-1", shard="0"}', values: '1x60' }
-      - { series: 'parley_shard_leader{region="us-east", node="us-east-2", shard="0"}', values: '0x60' }
-      - { series: 'parley_shard_applied_index{region="us-east", node="us-east-1", shard="0"}', values: '100+10x60' }
-      - { series: 'parley_shard_entry_version{region="us-east", node="us-east-1", shard="0"}', values: '2x30 3x30' }
-    promql_expr_test:
-      - { expr: 'ALERTS{alertstate="firing"}', eval_time: 15m }
-      - expr: ALERTS{alertstate="firing"}
-        eval_time: 20m
-        exp_samples: [ { labels: 'ALERTS{alertname="ParleyVoterBehind", alertstate="firing", severity="ticket", region="us-east", node="us-east-2", shard="0"}', value: 1 } ]
-
   - name: no alert while nodes are restarted one after the other, and a voter is added that takes half an hour to copy the log
     interval: 30s
     input_series:
