@@ -157,8 +157,8 @@ test('an owner publishes, archives and unarchives a room', async () => {
   await audit('an archived room');
   await command(alice.message('We are live'), 'Enter');
   assert.deepEqual(await page.getByRole('menuitem').allTextContents(),
-    ['Forward…', 'Copy text', 'Copy link', 'View profile', 'Message bob', 'Report message…', 'Ban from room…',
-      'Delete message…']);
+    ['Forward…', 'Mark unread', 'Save for later', 'Follow thread', 'Copy text', 'Copy link', 'View profile',
+      'Message bob', 'Report message…', 'Ban from room…', 'Delete message…']);
   await keyboard.press('Escape');
   await noDialog();
   await tabTo('Unarchive');
