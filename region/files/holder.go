@@ -24,6 +24,10 @@ import (
 // holderTimeout bounds the check of a holder, which may ask another region.
 const holderTimeout = 10 * time.Second
 
+// ErrUnused is ErrNotFound for a file that no message in its holder's conversations has anymore, so that a new path
+// wouldn't help.
+var ErrUnused = fmt.Errorf("%w: its message is deleted, or its user has left", ErrNotFound)
+
 // holder is the user of a personal path, and the conversation in which they have found the file.
 type holder struct {
 	conv      event.Conv
@@ -100,6 +104,15 @@ func (f *Files) CheckHolder(ctx context.Context, p Permit) error {
 		return ErrNotFound
 	}
 
+	err = f.checkUseAtHome(ctx, r, h, p.id)
+	if errors.Is(err, ErrNotFound) {
+		return ErrUnused
+	}
+	return err
+}
+
+// checkUseAtHome is checkMemberUse in the region that serves a holder.
+func (f *Files) checkUseAtHome(ctx context.Context, r *region.Region, h holder, id string) error {
 	home, err := r.Homes.ServingRegion(ctx, h.user)
 	switch {
 	case err != nil:
@@ -107,10 +120,10 @@ func (f *Files) CheckHolder(ctx context.Context, p Permit) error {
 	case home == "":
 		return ErrNotFound
 	case home == f.cfg.Region:
-		return f.checkMemberUse(ctx, h.conv, p.id, h.user)
+		return f.checkMemberUse(ctx, h.conv, id, h.user)
 	}
 
-	isUsed, err := f.isUsedIn(ctx, home, &filespb.UsedRequest{Id: p.id, Conv: h.conv[:], Member: h.user})
+	isUsed, err := f.isUsedIn(ctx, home, &filespb.UsedRequest{Id: id, Conv: h.conv[:], Member: h.user})
 	if err == nil && !isUsed {
 		return ErrNotFound
 	}

@@ -35,6 +35,8 @@ type Files struct {
 // refusalOf returns the error for a request that needs files.
 func refusalOf(err error) *wire.Error {
 	switch {
+	case errors.Is(err, files.ErrUnused):
+		return &wire.Error{Code: wire.CodeNotFound, Message: sentence.FileGone}
 	case errors.Is(err, files.ErrNotFound):
 		return &wire.Error{
 			Code:    wire.CodeNotFound,
@@ -162,12 +164,8 @@ func (h *handler) serveFile(w http.ResponseWriter, r *http.Request) {
 	}
 
 	file, content, err := h.files.Open(r.Context(), id)
-	if errors.Is(err, files.ErrNotFound) { // a new URL wouldn't help
-		writeError(w, &wire.Error{
-			Code:    wire.CodeNotFound,
-			Message: sentence.FileGone,
-		})
-		return
+	if errors.Is(err, files.ErrNotFound) {
+		err = files.ErrUnused
 	}
 	if err != nil {
 		writeError(w, refusalOf(err))

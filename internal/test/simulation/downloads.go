@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -88,8 +89,11 @@ func (r *run) observeOldURLs(ctx context.Context, o observations) {
 	paths := maps.Clone(r.filePaths)
 	r.mu.Unlock()
 
+	holders := slices.SortedFunc(maps.Keys(paths), func(a, b urlHolder) int {
+		return cmp.Or(cmp.Compare(a.user, b.user), cmp.Compare(a.post.frame.Key, b.post.frame.Key))
+	})
 	for _, via := range r.world.Regions {
-		for h, path := range paths {
+		for _, h := range holders {
 			needs := []fact{member(h.post.room, h.user), active(h.user)}
 			lacking := slices.IndexFunc(needs, func(f fact) bool { return o.hasSeen(f, no) })
 			if h.region != via.Name || lacking < 0 {
@@ -97,7 +101,7 @@ func (r *run) observeOldURLs(ctx context.Context, o observations) {
 			}
 
 			r.noteIf(true, stakeOldURL)
-			if _, err := r.exchange(ctx, http.MethodGet, via.URL()+path, nil, nil); err == nil {
+			if _, err := r.exchange(ctx, http.MethodGet, via.URL()+paths[h], nil, nil); err == nil {
 				witness{name: fmt.Sprintf("%s's URL from %s", h.user, via.Name), all: o}.sees(needs[lacking], yes)
 			}
 		}
