@@ -28,7 +28,7 @@ PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_
 		c.AddGroup(&cobra.Group{ID: group.title, Title: group.title + ":"})
 		for _, command := range group.commands {
 			command.GroupID = group.title
-			resolveUserFlag(command, api)
+			addExactFlag(command, api)
 			c.AddCommand(command)
 		}
 	}
@@ -107,19 +107,10 @@ func adminGroups(api *admin.Client) []commandGroup {
 	}
 }
 
-// resolveUserFlag completes a command that has --user. If the node matches the name to a username that differs only in
-// case, the command says so, and continues with that user.
-func resolveUserFlag(c *cobra.Command, api *admin.Client) {
-	flag := c.Flags().Lookup("user")
-	if flag == nil {
-		return
-	}
-	c.Flags().BoolVar(&api.IsExact, "exact", false, "don't match --user to a username in another case")
-	c.PreRun = func(cmd *cobra.Command, _ []string) {
-		api.OnResolved = func(user string) {
-			notef(cmd, "note: no user is named %s, so this applies to %s", flag.Value, user)
-			_ = flag.Value.Set(user) // a string can't fail
-		}
+// addExactFlag adds --exact to a command that has --user.
+func addExactFlag(c *cobra.Command, api *admin.Client) {
+	if c.Flags().Lookup("user") != nil {
+		c.Flags().BoolVar(&api.IsExact, "exact", false, "accept a new --user, even if the name exists in another case")
 	}
 }
 

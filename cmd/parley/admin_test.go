@@ -34,7 +34,7 @@ func TestCommandsSendTheirCredential(t *testing.T) {
 	}
 }
 
-func TestCommandSaysWhichUserItActedOn(t *testing.T) {
+func TestCommandFailsIfAnOldNodeHasActedOnAnotherUser(t *testing.T) {
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Parley-Exact-User") == "true" {
 			_, _ = io.WriteString(w, `{"unknown":true}`)
@@ -45,8 +45,8 @@ func TestCommandSaysWhichUserItActedOn(t *testing.T) {
 	}))
 	defer node.Close()
 	resolved := parley(t, "admin", "deactivate", "--user", "Dana", "--admin", node.URL)
-	require.Equal(t, "deactivated: dana\n", resolved.Out)
-	require.Equal(t, "note: no user is named Dana, so this applies to dana\n", resolved.Errors)
+	require.NotZero(t, resolved.Code)
+	require.Contains(t, resolved.Errors, "took it for dana")
 	exact := parley(t, "admin", "unban", "--room", "r", "--user", "Dana", "--exact", "--admin", node.URL)
 	require.Contains(t, exact.Errors, "user Dana has never signed in")
 }

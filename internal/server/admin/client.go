@@ -22,10 +22,8 @@ type Client struct {
 	URL  string       // of the node's admin listener
 	HTTP *http.Client // nil for one that connects directly
 
-	// IsExact keeps the node from matching a username to a user whose name differs only in case.
+	// IsExact allows the name of a future user, although an existing one differs only in case.
 	IsExact bool
-	// OnResolved is called with that user if the node does so. It may be nil.
-	OnResolved func(user string)
 }
 
 // DefaultURL is the admin listener of a local node with the default settings.
@@ -125,8 +123,9 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
 	}
-	if user := response.Header.Get(userHeader); user != "" && c.OnResolved != nil {
-		c.OnResolved(user)
+	if user := response.Header.Get(correctedUserHeader); user != "" {
+		_ = response.Body.Close() // it describes the wrong user
+		return nil, fmt.Errorf("user: no user has that name, and the node, which runs 1.3.0, took it for %s", user)
 	}
 
 	isNode := response.Header.Get(nodeHeader) != ""

@@ -14,7 +14,7 @@
 //     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
 //   - An administrator's role is checked with each request. Package edge authenticates them.
 //   - Every route declares its limits on administrators, and route.serve enforces them before the handler runs.
-//     It also resolves the field "user" of every request, so handlers get exact usernames.
+//     It never corrects the field "user", and refuses a name that exists only in another case.
 //   - All commands but read-only ones are logged, whatever the log level, and written to the audit log before they run.
 //     An operator's command also runs while the commit log is unavailable, and is written later. On a node that
 //     is still starting, parley debug is only logged.

@@ -2,42 +2,34 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
-	"maps"
 	"net/http"
-	"strings"
+
+	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/server/problem"
 )
 
 // These are headers, not fields, because they apply to all routes.
 const (
-	// exactUserHeader is set in a request whose user must be taken as it is.
+	// exactUserHeader is set in a request that may name a future user, although another spelling exists.
 	exactUserHeader = "Parley-Exact-User"
-	// userHeader has the user whom a command has acted on, if the request has named them in another case.
-	userHeader = "Parley-User"
+	// correctedUserHeader has the user on whom a node has acted instead of the one in the request. 1.3.0 needs it.
+	correctedUserHeader = "Parley-User"
 )
 
-// resolveUser returns a request with the user whom its field "user" means. So the limits, the audit log and the handler
-// all see the same one. With an error, it returns the request unchanged.
-func (b *Backend) resolveUser(w http.ResponseWriter, r *http.Request, body []byte) ([]byte, error) {
+// checkSpelling returns an error if the field "user" of a request names nobody, but a user has that name in another
+// case. It may be a typo or another person, and only the sender knows which.
+func (b *Backend) checkSpelling(r *http.Request, body []byte) error {
 	typed := targetOf(body).User
 	if typed == "" || r.Header.Get(exactUserHeader) == "true" {
-		return body, nil
+		return nil
 	}
 
 	ctx, cancel := context.WithTimeout(r.Context(), listTimeout)
 	defer cancel()
 	user, err := b.Region.Bindings.ResolveUser(ctx, typed)
 	if err != nil || user == typed {
-		return body, err
+		return err
 	}
-
-	var fields map[string]json.RawMessage
-	if err := json.Unmarshal(body, &fields); err != nil {
-		return body, err
-	}
-	maps.DeleteFunc(fields, func(name string, _ json.RawMessage) bool { return strings.EqualFold(name, "user") })
-	fields["user"], _ = json.Marshal(user) // a string can't fail
-
-	w.Header().Set(userHeader, user)
-	return json.Marshal(fields)
+	return problem.Errorf(wire.CodeNotFound,
+		"user: no user is named %s: did you mean %s? For someone who hasn't signed in yet, add --exact", typed, user)
 }

@@ -152,13 +152,13 @@ func (rt route) register(mux *http.ServeMux, b *Backend) {
 	})
 }
 
-// serve runs the command for a request from either port, whose body has been read. It resolves the user, enforces the
-// route's limits, and audits all commands that are not read-only, also those that it refuses.
+// serve runs the command for a request from either port, whose body has been read. It checks the user's name, enforces
+// the route's limits, and audits all commands that are not read-only, also those that it refuses.
 func (rt route) serve(b *Backend, w http.ResponseWriter, r *http.Request, body []byte) {
-	body, err := b.resolveUser(w, r, body)
 	restoreRequest(r, body)
 
 	run := func(w http.ResponseWriter, r *http.Request) {
+		err := b.checkSpelling(r, body)
 		if err == nil {
 			err = b.checkLimits(r.Context(), rt, body)
 		}

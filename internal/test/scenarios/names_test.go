@@ -7,15 +7,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/event"
 )
 
-func TestCommandsTakeAUsernameInAnyCase(t *testing.T) {
+func TestCommandsNeverCorrectAUsername(t *testing.T) {
 	run(t, twoRegions, func(t *testing.T, w *world) {
 		w.bb.nodes.SignIn("dana")
 		w.bb.nodes.SignIn("Eve")
 		w.aa.nodes.SignIn("eve")
+		w.aa.addAdministrator("root")
 		api := w.aa.nodes.Admin()
 		deactivate := func(typed string) bool {
 			result, err := api.Deactivate(w.ctx, typed)
@@ -27,11 +27,15 @@ func TestCommandsTakeAUsernameInAnyCase(t *testing.T) {
 			require.NoError(t, err)
 			return l.Deactivated
 		}
-		require.False(t, deactivate("Dana"))
-		require.True(t, isDeactivated("dana"))
-		audit, err := api.Audit(w.ctx, admin.PageRequest{})
+		_, err := api.Deactivate(w.ctx, "Dana")
+		require.ErrorContains(t, err, "no user is named Dana: did you mean dana?")
+		require.Contains(t, w.aa.administer("root", "/erase", map[string]any{"user": "Dana"}), "did you mean dana?")
+		literal := *api
+		literal.IsExact = true
+		result, err := literal.Deactivate(w.ctx, "Dana")
 		require.NoError(t, err)
-		require.JSONEq(t, `{"user":"dana"}`, audit.Entries[0].Request)
+		require.True(t, result.Unknown, "a name can be deactivated before its first sign-in")
+		require.False(t, isDeactivated("dana"))
 
 		_, err = api.Deactivate(w.ctx, "EVE")
 		require.ErrorContains(t, err, "want one of Eve, eve")
@@ -41,8 +45,6 @@ func TestCommandsTakeAUsernameInAnyCase(t *testing.T) {
 		require.True(t, deactivate("Newcomer"))
 
 		w.aa.addAdministrator("a0")
-		require.Contains(t, w.aa.administer("a0", "/deactivate", map[string]any{"user": "A0"}), "your own account")
-
 		w.Cut("aa", "bb")
 		w.waitUntilUnreachable(w.aa, "bb")
 		_, err = api.Deactivate(w.ctx, "A0")
