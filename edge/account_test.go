@@ -69,7 +69,7 @@ func eachWay(t *testing.T, change func(*signin.Config), test func(*testing.T, *b
 
 func TestAccountBelongsToTheFirstPersonWhoSignsIn(t *testing.T) {
 	t.Parallel()
-	eachWay(t, nil, func(t *testing.T, b *browser, signIn func(issuertest.Script) outcome) {
+	eachWay(t, nil, func(t *testing.T, _ *browser, signIn func(issuertest.Script) outcome) {
 		as := func(subject, name string) outcome { return signIn(issuertest.Script{IDToken: named(subject, name)}) }
 		require.Equal(t, outcome{user: "alice"}, as("1", "alice"))
 		for _, name := range []string{"alice", "Alice"} {
@@ -80,11 +80,6 @@ func TestAccountBelongsToTheFirstPersonWhoSignsIn(t *testing.T) {
 		require.Equal(t, outcome{user: "alice"}, as("1", "ALICE"), "a change of case")
 		require.Equal(t, outcome{user: "alice"}, as("1", "alice.smith"), "a new name")
 
-		_, _ = b.connect("Bob")
-		require.Equal(t, outcome{user: "Bob"}, as("3", "bob"), "an existing account keeps its name")
-		require.NotEmpty(t, as("4", "Bob").refusal, "and is bound now")
-
-		_, _ = b.connect("jorg")
 		require.Regexp(t, `^jorg-\w{8}$`, as("5", "jörg").user)
 		require.Equal(t, outcome{user: "jorg"}, as("6", "jorg"))
 		require.Regexp(t, `^oneill-\w{8}@example.net$`, as("7", "o'neill@example.net").user)
@@ -129,7 +124,9 @@ func TestTokenWithoutSubjectOpensOnlyUnboundAccounts(t *testing.T) {
 	t.Parallel()
 	b, provider := startWithIssuer(t, false)
 	anonymous := issuertest.Script{IDToken: claims{"sub": nil, "preferred_username": "alice"}}
-	require.Equal(t, outcome{user: "alice"}, b.asProgram(provider, anonymous))
+	for range 2 {
+		require.Equal(t, outcome{user: "alice"}, b.asProgram(provider, anonymous))
+	}
 	require.Equal(t, outcome{user: "alice"}, b.asProgram(provider, issuertest.Script{IDToken: named("1", "alice")}))
 	require.Contains(t, b.asProgram(provider, anonymous).refusal, "sub: missing")
 }
@@ -144,15 +141,14 @@ func TestRevokedTokenBindsNoAccount(t *testing.T) {
 	require.Equal(t, outcome{user: "alice"}, b.asProgram(provider, issuertest.Script{IDToken: named("2", "alice")}))
 }
 
-// The account of someone who left before the upgrade is not bound. Deactivating it keeps their successor out.
+// The account of someone who left before single sign-on is not bound. Deactivating it keeps their successor out.
 func TestDeactivatedAccountIsNotBoundToANewcomer(t *testing.T) {
 	t.Parallel()
 	eachWay(t, nil, func(t *testing.T, b *browser, signIn func(issuertest.Script) outcome) {
 		_, _ = b.connect("alice")
 		b.deactivate("alice")
-		for _, name := range []string{"alice", "Alice"} {
-			require.Contains(t, signIn(issuertest.Script{IDToken: named("newcomer", name)}).refusal, "deactivated")
-		}
+		b.matchNames(time.Hour)
+		require.Contains(t, signIn(issuertest.Script{IDToken: named("newcomer", "alice")}).refusal, "deactivated")
 		binding, err := b.server.region.Bindings.Binding(t.Context(), "alice")
 		require.NoError(t, err)
 		require.Empty(t, binding.GetSubject())

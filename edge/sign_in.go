@@ -128,3 +128,10 @@ func (n signInNode) Account(ctx context.Context, p accounts.Person, token auth.I
 	defer cancel()
 	return n.verifier.Account(ctx, p, token)
 }
+
+// BindOwn implements signin.Node.
+func (n signInNode) BindOwn(ctx context.Context, user string, p accounts.Person) error {
+	ctx, cancel := progress.WithTimeout(ctx, policy.Timeout)
+	defer cancel()
+	return n.region.Bindings.BindOwn(ctx, user, p)
+}

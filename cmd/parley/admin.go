@@ -57,6 +57,7 @@ func adminGroups(api *admin.Client) []commandGroup {
 			newAdministrators(api),
 			newBind(api),
 			newDemote(api),
+			newMatchNames(api),
 			newPromote(api),
 			newResetLink(api),
 			newSendReset(api),

@@ -48,9 +48,9 @@ func newUnbind(api *admin.Client) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "unbind (--user USER | --issuer URL)",
 		Short: "Unbind accounts from their single sign-on identities",
-		Long: `Unbind an account from its single sign-on identity, in all regions. The next person to sign in with
-its name gets the account and its conversations. If you know who that should be, use
-"parley admin bind" instead.
+		Long: `Unbind an account from its single sign-on identity, in all regions. If you know who should have the
+account, use "parley admin bind" instead. To let people claim unbound accounts by their usernames,
+run "parley admin match-names".
 
 --user also revokes the user's tokens. --issuer unbinds all accounts of a provider that you have
 replaced, and keeps their sessions open.
@@ -73,6 +73,35 @@ Run this against any node in any region. Unreachable regions catch up when they 
 	c.Flags().StringVar(&req.Issuer, "issuer", "", "`URL` of the provider whose accounts to unbind")
 	c.MarkFlagsOneRequired("user", "issuer")
 	c.MarkFlagsMutuallyExclusive("user", "issuer")
+	return c
+}
+
+func newMatchNames(api *admin.Client) *cobra.Command {
+	var days int
+	c := &cobra.Command{
+		Use:   "match-names --days DAYS",
+		Short: "Let single sign-on claim existing accounts by username, for a while",
+		Long: `Let each person at the single sign-on provider claim the unbound account that has exactly their
+username, in all regions. Use this when you move to single sign-on or change providers, and only if
+people can't choose their names at the provider. "parley status" shows when the period ends.
+
+Run this against any node in any region. Unreachable regions catch up when they are back.`,
+		Example: `  parley admin match-names --days 14
+  parley admin match-names --days 0`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			r, err := api.MatchNames(cmd.Context(), days)
+			if err != nil {
+				return err
+			}
+			if r.Until.IsZero() {
+				return printf(cmd, "stopped matching names at %s\n", r.Issuer)
+			}
+			return printf(cmd, "matching names at %s until %s\n", r.Issuer, r.Until.Format("2006-01-02 15:04 MST"))
+		},
+	}
+	c.Flags().IntVar(&days, "days", 0, "for how many `DAYS` from now, up to 90, or 0 to stop")
+	requireFlags(c, "days")
 	return c
 }
 

@@ -10,9 +10,10 @@
 //
 //   - The ID token of a browser and the token of a program pass the same checks: a verified e-mail address, domains
 //     and groups. The userinfo endpoint supplies the claims that a token lacks.
-//   - The result is an accounts.Person. Their subject decides which account they get. Their name only selects the
-//     account at the first sign-in. An e-mail address binds no account if the userinfo request that should have
-//     confirmed it has failed.
+//   - The result is an accounts.Person. Their subject decides which account they get. Their name or their verified
+//     address selects one only at the first sign-in. An e-mail address binds no account if the userinfo request that
+//     should have confirmed it has failed.
+//   - A user who is signed in with a token binds their own account with POST /v1/signin: see connect.go.
 //
 // # Sessions
 //

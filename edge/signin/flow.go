@@ -22,31 +22,38 @@ const tryAgain = "Try again. If this keeps happening, send the details below to 
 
 // begin sends the browser to the issuer.
 func (h *Handler) begin(w http.ResponseWriter, r *http.Request) {
+	to, problem := h.startFlow(w, r, "")
+	if problem != nil {
+		h.fail(w, *problem)
+		return
+	}
+	http.Redirect(w, r, to, http.StatusFound)
+}
+
+// startFlow stores a new flow in the browser, and returns its URL at the issuer. owner is flow.Owner.
+func (h *Handler) startFlow(w http.ResponseWriter, r *http.Request, owner string) (string, *failure) {
 	issuer := h.node.Issuer()
 	if issuer == nil {
-		h.fail(w, failure{
+		return "", &failure{
 			status:  http.StatusNotFound,
 			Problem: "Single sign-on isn't set up on this server.",
 			Remedy:  "Ask your Parley administrator how to sign in.",
 			Detail:  "auth.oidc: not configured",
-		})
-		return
+		}
 	}
 
 	m, err := issuer.metadata(r.Context())
 	if err != nil {
-		h.fail(w, issuer.unreachable())
-		return
+		return "", new(issuer.unreachable())
 	}
 
-	f := flow{random(), random(), oauth2.GenerateVerifier()}
+	f := flow{State: random(), Nonce: random(), Verifier: oauth2.GenerateVerifier(), Owner: owner}
 	if err := issuer.saveFlow(w, r, f); err != nil {
-		h.fail(w, internalFailure(err))
-		return
+		return "", new(internalFailure(err))
 	}
 
-	http.Redirect(w, r, issuer.oauth(m, h.callbackURL(r)).AuthCodeURL(f.State, oidc.Nonce(f.Nonce),
-		oauth2.S256ChallengeOption(f.Verifier)), http.StatusFound)
+	client := issuer.oauth(m, h.callbackURL(r))
+	return client.AuthCodeURL(f.State, oidc.Nonce(f.Nonce), oauth2.S256ChallengeOption(f.Verifier)), nil
 }
 
 // callbackURL returns the address to which the issuer sends the browser back. The host comes from the browser's
@@ -67,7 +74,20 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	person, problem := h.personOfCallback(issuer, w, r)
+	f, ok := issuer.takeFlow(w, r)
+	if !ok {
+		h.fail(w, failure{
+			status:  http.StatusBadRequest,
+			Problem: "This sign-in has expired, or was started in a different browser.",
+			Remedy:  "Make sure that cookies are allowed for this site, then try again.",
+		})
+		return
+	}
+
+	person, problem := h.personOfCallback(issuer, r, f)
+	if problem == nil && f.Owner != "" {
+		problem = h.bindOwn(r.Context(), f.Owner, person)
+	}
 	if problem != nil {
 		h.fail(w, *problem)
 		return
@@ -126,16 +146,8 @@ func (h *Handler) accountFailure(p accounts.Person, err error) failure {
 }
 
 // personOfCallback returns the person whom the issuer has signed in, by the code in the callback request r.
-func (h *Handler) personOfCallback(issuer *Issuer, w http.ResponseWriter, r *http.Request) (accounts.Person, *failure) {
+func (h *Handler) personOfCallback(issuer *Issuer, r *http.Request, f flow) (accounts.Person, *failure) {
 	query := r.URL.Query()
-	f, ok := issuer.takeFlow(w, r)
-	if !ok {
-		return accounts.Person{}, &failure{
-			status:  http.StatusBadRequest,
-			Problem: "This sign-in has expired, or was started in a different browser.",
-			Remedy:  "Make sure that cookies are allowed for this site, then try again.",
-		}
-	}
 	if code := query.Get("error"); code != "" {
 		return accounts.Person{}, &failure{
 			status:  http.StatusForbidden,
@@ -197,6 +209,10 @@ func (i *Issuer) personOfCode(ctx context.Context, code string, f flow, redirect
 
 	person, err := i.personIn(m, claims)
 	if err == nil && !i.lacksClaims(claims) {
+		if _, isKnown := claims.emailVerified(); !isKnown {
+			info, _ := i.userInfo(ctx, m, tokens, claims.text("sub")) // only an unbound account needs the address
+			person = i.withAddress(person, withUserInfo(claims, info))
+		}
 		return person, i.admit(claims)
 	}
 

@@ -17,7 +17,11 @@ const (
 
 // flow is what the callback must know of the request to the issuer. It is sealed in a cookie, so that any node can
 // answer. Each flow has its own cookie, because several tabs may be at the issuer at once.
-type flow struct{ State, Nonce, Verifier string }
+type flow struct {
+	State, Nonce, Verifier string
+	// Owner is the token of the user who is connecting their account, or "" for a sign-in.
+	Owner string
+}
 
 // flowCookies returns the cookies of the sign-ins in progress. Browsers send the oldest first.
 func flowCookies(r *http.Request) []*http.Cookie {

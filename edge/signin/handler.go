@@ -38,6 +38,8 @@ type Node interface {
 	// Account returns the user that a person signs in as, and binds the account at their first sign-in. token describes
 	// the token that they are about to get. The error wraps auth.ErrInvalid if they are refused.
 	Account(ctx context.Context, p accounts.Person, token auth.Identity) (user string, err error)
+	// BindOwn binds the account of a user who is signed in: see accounts.Bindings.BindOwn.
+	BindOwn(ctx context.Context, user string, p accounts.Person) error
 	// Authenticate returns the identity of a person's token. The error wraps auth.ErrInvalid or auth.ErrExpired if the
 	// token is not valid.
 	Authenticate(ctx context.Context, token string) (auth.Identity, error)
@@ -100,6 +102,7 @@ func (h *Handler) Routes() []api.Route {
 
 	return []api.Route{
 		route("GET "+Path, policy.SignInCost, h.begin),
+		route("POST "+Path, policy.SignInCost, h.connect),
 		route("GET "+callbackPath, policy.SignInCost, h.finish),
 		route("GET "+sessionPath, policy.SignInCost, h.whoami),
 		route("GET /v1/session/copy", policy.SignInCost, h.copy),

@@ -70,8 +70,7 @@ type Issuer struct {
 	cancel       context.CancelFunc
 	running      sync.WaitGroup
 
-	userInfos         userInfoCache
-	unverifiedWarning rate.Sometimes
+	userInfos userInfoCache
 }
 
 // metadata is what the issuer publishes about itself.
@@ -108,7 +107,6 @@ func New(cfg Config) (*Issuer, error) {
 		},
 		updateLimit: rate.NewLimiter(1, 5),
 	}
-	i.unverifiedWarning.Interval = 24 * time.Hour
 
 	var err error
 	i.sealer, err = NewSealer(cfg.Keys)

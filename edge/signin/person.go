@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -49,60 +48,6 @@ func (c claimSet) emailVerified() (isVerified, isKnown bool) {
 	return isVerified, isVerified
 }
 
-// refusal is the error for a person whom the issuer has authenticated, but who cannot sign in. It wraps
-// auth.ErrInvalid.
-type refusal struct {
-	problem, remedy string // for the person
-	detail          string // for operators and developers
-}
-
-// Error returns the detail.
-func (r *refusal) Error() string { return auth.ErrInvalid.Error() + ": " + r.detail }
-
-// Unwrap returns auth.ErrInvalid.
-func (r *refusal) Unwrap() error { return auth.ErrInvalid }
-
-// askAdmin is the remedy for most refusals.
-const askAdmin = "Sign in with a different account, or send the details below to your Parley administrator."
-
-// NameTaken returns the error for a person whose account was refused with accounts.ErrNameTaken. It wraps
-// auth.ErrInvalid.
-func NameTaken(p accounts.Person, err error) error {
-	detail := fmt.Sprintf("%v: an operator can give subject %.255q an account with parley admin bind", err, p.Subject)
-	if p.Subject == "" {
-		detail = fmt.Sprintf("sub: missing: want the person's ID, because %s is bound to one", p.Name)
-	}
-
-	return &refusal{
-		problem: fmt.Sprintf("The username %s belongs to a different account.", p.Name),
-		remedy: "Send the details below to your Parley administrator, " +
-			"who can give you a new username or restore access to your account.",
-		detail: detail,
-	}
-}
-
-// NameReserved returns the error for a person whose account was refused with accounts.ErrReservedName. It wraps
-// auth.ErrInvalid.
-func NameReserved(p accounts.Person, err error) error {
-	detail := fmt.Sprintf("%v: an operator can give subject %.255q an account with parley admin bind", err, p.Subject)
-	return &refusal{
-		problem: fmt.Sprintf("The username %s is reserved.", p.Name),
-		remedy:  "Send the details below to your Parley administrator, who can give you a username.",
-		detail:  detail,
-	}
-}
-
-// NotRegistered returns the error for a person whose account was refused with signup.ErrNotRegistered. It wraps
-// auth.ErrInvalid.
-func NotRegistered(p accounts.Person, err error) error {
-	return &refusal{
-		problem: fmt.Sprintf("There is no account with the username %s.", p.Name),
-		remedy: "Single sign-on works only for existing accounts here. " +
-			"Ask your Parley administrator for an invite link to create one.",
-		detail: err.Error(),
-	}
-}
-
 // personIn returns the person in valid claims. It does not check whether they may sign in: admit does.
 func (i *Issuer) personIn(m *metadata, claims claimSet) (accounts.Person, error) {
 	claim := i.cfg.UserClaim
@@ -127,10 +72,29 @@ func (i *Issuer) personIn(m *metadata, claims claimSet) (accounts.Person, error)
 	}
 
 	subject := i.subjectIn(m, claims)
-	return accounts.Person{
-		Issuer: i.cfg.Issuer, Subject: subject, Name: userName(name),
+	p := accounts.Person{
+		Issuer:          i.cfg.Issuer,
+		Subject:         subject,
+		Name:            userName(name),
 		IsCaseSensitive: claim == "sub" || name == subject, // an opaque ID
-	}, nil
+		NeedsAccount:    i.cfg.Issuer == google && len(i.cfg.Domains) == 0,
+	}
+	return i.withAddress(p, claims), nil
+}
+
+// withAddress returns a person with the address in their claims, if the issuer vouches for it. Google does so only for
+// the mailboxes that it hosts: any other address may have changed hands since Google verified it.
+func (i *Issuer) withAddress(p accounts.Person, claims claimSet) accounts.Person {
+	address := claims.text("email")
+	isVerified, _ := claims.emailVerified()
+	isHosted := claims.text("hd") != "" || strings.HasSuffix(address, "@gmail.com")
+	if !isVerified || (i.cfg.Issuer == google && !isHosted) {
+		return p
+	}
+
+	p.Address = address
+	p.IsNameVerified = equalASCIIFold(address, claims.text(i.cfg.UserClaim))
+	return p
 }
 
 // subjectIn returns the ID that a person has in all tokens of the issuer, or "". Usually that is sub.
@@ -198,11 +162,6 @@ func (i *Issuer) checkEmail(claims claimSet) error {
 				"because of auth.oidc.require_verified_email or auth.oidc.domains",
 		}
 	}
-
-	i.unverifiedWarning.Do(func() {
-		i.cfg.Logger.Warn("accepting email addresses without email_verified: make sure that users cannot choose " +
-			"their address at the provider, or set auth.oidc.require_verified_email")
-	})
 	return nil
 }
 

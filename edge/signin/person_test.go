@@ -136,3 +136,21 @@ func TestOperatorLearnsWhatGoogleNeeds(t *testing.T) {
 	require.Equal(t, http.StatusForbidden, refused.failure().status)
 	require.Contains(t, refused.detail, "With Google, set it to email, and restrict sign-in with auth.oidc.domains")
 }
+
+func TestGoogleAccountsAreStrangersUnlessTheDomainsAreRestricted(t *testing.T) {
+	t.Parallel()
+	personAt := func(domains []string, claims claimSet) accounts.Person {
+		issuer, _ := configured(t, Config{Issuer: google, UserClaim: "email", Domains: domains})
+		p, err := issuer.personIn(&metadata{}, claims)
+		require.NoError(t, err)
+		return p
+	}
+
+	private := personAt(nil, claimSet{"sub": "1", "email": "a@example.net", "email_verified": true})
+	require.True(t, private.NeedsAccount)
+	require.False(t, private.IsNameVerified, "Google doesn't host that mailbox")
+
+	managed := personAt([]string{"example.net"}, claimSet{"sub": "1", "email": "a@example.net", "email_verified": true, "hd": "example.net"})
+	require.False(t, managed.NeedsAccount)
+	require.True(t, managed.IsNameVerified)
+}

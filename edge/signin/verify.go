@@ -53,7 +53,9 @@ func (i *Issuer) Verify(
 		return identity, person, i.admit(claims)
 	}
 	info, infoErr := i.cachedUserInfo(ctx, m, token, idTokenSubject(claims))
-	person.Doubt = i.doubtAboutName(m, withUserInfo(claims, info), infoErr)
+	all := withUserInfo(claims, info)
+	person = i.withAddress(person, all)
+	person.Doubt = i.doubtAboutName(m, all, infoErr)
 	return identity, person, i.admitWithUserInfo(claims, info, infoErr)
 }
 

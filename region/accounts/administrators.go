@@ -47,7 +47,7 @@ func (ls *Logins) SetAdministrator(ctx context.Context, user string, isAdministr
 
 // Administrators returns the names of all administrators, sorted.
 func (ls *Logins) Administrators(ctx context.Context) (users []string, err error) {
-	found, err := ls.find(ctx, state.TermAdministrator, func() {})
+	found, err := findLogins(ctx, ls.shards, state.TermAdministrator, func() {})
 	for _, record := range found {
 		users = append(users, record.GetUser())
 	}

@@ -2,6 +2,7 @@ package accounts
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,26 +33,45 @@ const (
 // theirs. For single sign-on, an operator resolves both with Bind.
 var ErrNameTaken = errors.New("the username is taken")
 
+// Errors of FindAccount and BindOwn.
+var (
+	// ErrUnproven is ErrNameTaken for an unbound account, which nothing but the name ties to the person.
+	ErrUnproven = fmt.Errorf("%w by an account that doesn't use single sign-on yet", ErrNameTaken)
+	// ErrNoSignUp means that a person with Person.NeedsAccount has none.
+	ErrNoSignUp = errors.New("no account exists")
+	// ErrHasAccount means that a person is bound to another account.
+	ErrHasAccount = errors.New("the person has another account")
+)
+
 // Person is someone whom an OpenID provider has authenticated.
 type Person struct {
 	Issuer string
 	// Subject is their permanent ID at the issuer. Without one, they can only use an account that is not bound.
 	Subject string
-	// Name is a valid user name. It selects their account at the first sign-in.
+	// Name is a valid user name. It is that of their new account, and may select an existing one: see sign_in_proof.go.
 	Name string
+	// Address is their e-mail address if the issuer has verified it, and otherwise "".
+	Address string
+	// IsNameVerified means that Name stands for Address.
+	IsNameVerified bool
 	// IsCaseSensitive means that names which differ from Name only in case belong to other people.
 	IsCaseSensitive bool
-	// Doubt is why the issuer could not confirm that Name is theirs, or nil. If it is set, the person must not claim an
-	// account.
+	// NeedsAccount means that they can use an existing account, but don't get a new one.
+	NeedsAccount bool
+	// Doubt is why the issuer could not be asked whether Name is theirs, or nil. If it is set, they bind no account.
 	Doubt error
 }
 
-// Account is the account that a person signs in to.
+// Account is the account that a person signs in to. Unless it is theirs already, it has Claim or Note, which
+// ClaimAccount must write before they use it.
 type Account struct {
-	User string
-	// Claim is the binding that ClaimAccount must write before the person uses the account, or nil.
+	User  string
 	Claim *logpb.Binding
+	Note  *logpb.LoginChange // for a person who can't bind the account
 }
+
+// NeedsClaim reports whether ClaimAccount has anything to write.
+func (a Account) NeedsClaim() bool { return a.Claim != nil || a.Note != nil }
 
 // Bindings ties accounts to the people at an OpenID provider.
 type Bindings struct {
@@ -70,14 +90,14 @@ func (bs *Bindings) Select(ctx context.Context, q *logpb.BindingsQuery) ([]*logp
 	return slices.Concat(found...), err
 }
 
-// FindAccount returns the account that is bound to a person, or else the one that their name selects. It changes
-// nothing. The error wraps ErrNameTaken if that account is not theirs. If it would be new, the error wraps
-// ErrReservedName for a reserved name, and signup.ErrNotRegistered if only registration creates users.
+// FindAccount returns the account that is bound to a person, or else an unbound one that is proven to be theirs, or
+// else a new one. It changes nothing. The error wraps ErrNameTaken if the account with their name is not theirs. If the
+// account would be new, the error may wrap ErrReservedName, ErrNoSignUp or signup.ErrNotRegistered.
 //
 // For a person who is bound to the account with their name, only the shard of that name must answer.
 func (bs *Bindings) FindAccount(ctx context.Context, p Person) (Account, error) {
 	if p.Subject == "" {
-		return bs.accountNamed(ctx, p.Name)
+		return bs.accountNamed(ctx, p)
 	}
 
 	q := &logpb.BindingsQuery{Subject: state.HashSubject(p.Issuer, p.Subject)}
@@ -102,28 +122,22 @@ func (bs *Bindings) bestAvailableBinding(
 	return bindingOf(q.GetSubject(), append(more, known...))
 }
 
-// accountNamed returns the account with exactly this name, unless it is bound.
-func (bs *Bindings) accountNamed(ctx context.Context, name string) (Account, error) {
-	known, err := bs.shards.OfUser(name).Bindings(ctx, &logpb.BindingsQuery{Name: name})
+// accountNamed is FindAccount for a person without a subject, who can only have the account with exactly their name.
+func (bs *Bindings) accountNamed(ctx context.Context, p Person) (Account, error) {
+	known, err := bs.shards.OfUser(p.Name).Bindings(ctx, &logpb.BindingsQuery{Name: p.Name})
 	if err != nil {
 		return Account{}, err
 	}
 
-	b, err := selectByName(name, false, known)
-	if err == nil {
-		err = bs.checkName(ctx, name)
-	}
-	return Account{User: b.GetUser()}, err
+	p.IsCaseSensitive = true
+	return bs.accountByName(ctx, p, known)
 }
 
 // searchAccount is FindAccount for a person who may claim an account. It needs all shards, since any may have their
-// binding or another spelling of their name.
+// binding, their address or another spelling of their name.
 func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error) {
 	q := &logpb.BindingsQuery{Subject: state.HashSubject(p.Issuer, p.Subject), Name: p.Name}
-	known, err := bs.Select(ctx, q)
-	if err == nil && bindingOf(q.GetSubject(), known) == nil {
-		known, err = bs.addOthersBindings(ctx, q, known)
-	}
+	known, err := bs.selectEverywhere(ctx, q)
 	if err != nil {
 		return Account{}, err
 	}
@@ -131,16 +145,53 @@ func (bs *Bindings) searchAccount(ctx context.Context, p Person) (Account, error
 		return Account{User: b.GetUser()}, nil
 	}
 
-	b, err := selectByName(p.Name, !p.IsCaseSensitive, known)
-	if err == nil {
-		err = bs.checkName(ctx, b.GetUser())
-	}
+	b, err := bs.selectByAddress(ctx, p.Address)
 	if err != nil {
 		return Account{}, err
 	}
+	if b != nil {
+		return claimOf(p, b), nil
+	}
+	return bs.accountByName(ctx, p, known)
+}
 
-	claim := &logpb.Binding{User: b.GetUser(), Issuer: p.Issuer, Subject: q.GetSubject(), Changed: b.GetChanged()}
-	return Account{User: b.GetUser(), Claim: claim}, nil
+// selectEverywhere is Select, and also asks the other regions unless this one has a binding of the subject.
+func (bs *Bindings) selectEverywhere(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
+	known, err := bs.Select(ctx, q)
+	if err != nil || bindingOf(q.GetSubject(), known) != nil {
+		return known, err
+	}
+	return bs.addOthersBindings(ctx, q, known)
+}
+
+// accountByName returns the account that a person's name selects among known, or a new one.
+func (bs *Bindings) accountByName(ctx context.Context, p Person, known []*logpb.Binding) (Account, error) {
+	b, err := selectByName(p.Name, !p.IsCaseSensitive, known)
+	if err != nil {
+		return Account{}, err
+	}
+	if b == nil {
+		return bs.newAccount(ctx, p)
+	}
+
+	if err := bs.checkName(ctx, b.GetUser()); err != nil {
+		return Account{}, err
+	}
+	return bs.provenAccount(ctx, p, b)
+}
+
+// newAccount returns the account for a person whose name no account has.
+func (bs *Bindings) newAccount(ctx context.Context, p Person) (Account, error) {
+	if err := CheckNotReserved(p.Name, false); err != nil {
+		return Account{}, err
+	}
+	if err := bs.checkName(ctx, p.Name); err != nil {
+		return Account{}, err
+	}
+	if p.NeedsAccount {
+		return Account{}, fmt.Errorf("%w for %s", ErrNoSignUp, p.Name)
+	}
+	return claimOf(p, &logpb.Binding{User: p.Name}), nil
 }
 
 // checkName returns an error that wraps ErrNameTaken if a built-in account has a user's name. Otherwise it returns the
@@ -169,7 +220,7 @@ func bindingOf(subject []byte, known []*logpb.Binding) (best *logpb.Binding) {
 }
 
 // selectByName returns the unbound account for a name: the one with exactly that name, or else the only one whose name
-// differs in case, or else a new one, unless the name is reserved.
+// differs in case, or else nil.
 func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.Binding, error) {
 	var matches []*logpb.Binding
 	for _, b := range known {
@@ -184,7 +235,7 @@ func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.
 
 	switch {
 	case len(matches) == 0:
-		return &logpb.Binding{User: name}, CheckNotReserved(name, false)
+		return nil, nil
 	case len(matches) > 1:
 		return nil, fmt.Errorf("%w: %s matches several accounts whose names differ only in case",
 			ErrNameTaken, name)
@@ -249,13 +300,39 @@ func (bs *Bindings) Binding(ctx context.Context, user string) (*logpb.Binding, e
 	return nil, err
 }
 
-// ClaimAccount writes the Claim of an Account. The error wraps ErrNameTaken if someone else was faster.
-func (bs *Bindings) ClaimAccount(ctx context.Context, claim *logpb.Binding) error {
-	_, err := bs.shards.OfUser(claim.GetUser()).Execute(ctx, &logpb.Command{ClaimAccount: claim})
+// ClaimAccount writes the Claim or the Note of an Account. The error wraps ErrNameTaken if someone else was faster.
+func (bs *Bindings) ClaimAccount(ctx context.Context, a Account) error {
+	_, err := bs.shards.OfUser(a.User).Execute(ctx, &logpb.Command{ClaimAccount: a.Claim, ChangeLogin: a.Note})
 	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
-		return fmt.Errorf("%w: %s belongs to another person", ErrNameTaken, claim.GetUser())
+		return fmt.Errorf("%w: %s belongs to another person", ErrNameTaken, a.User)
 	}
 	return shard.RetryIfReserved(err)
+}
+
+// BindOwn binds the account of a user who is signed in to the person that they are at the issuer. The error wraps
+// ErrNameTaken if the account is built in or bound to someone else, and ErrHasAccount if the person has another one.
+func (bs *Bindings) BindOwn(ctx context.Context, user string, p Person) error {
+	q := &logpb.BindingsQuery{Subject: state.HashSubject(p.Issuer, p.Subject), Name: user}
+	known, err := bs.selectEverywhere(ctx, q)
+	if err != nil {
+		return err
+	}
+	if b := bindingOf(q.GetSubject(), known); b.GetUser() == user {
+		return nil
+	} else if b != nil {
+		return fmt.Errorf("%w: %s", ErrHasAccount, b.GetUser())
+	}
+
+	b, err := selectByName(user, false, known)
+	if err != nil {
+		return err
+	}
+	if err := bs.checkName(ctx, user); err != nil {
+		return err
+	}
+
+	p.Doubt = nil // their name plays no part
+	return bs.ClaimAccount(ctx, claimOf(p, cmp.Or(b, &logpb.Binding{User: user})))
 }
 
 // Bind gives an account to a person in all regions, whatever their name at the issuer is. If the account was bound to
@@ -286,7 +363,7 @@ func (bs *Bindings) Bind(ctx context.Context, user, issuer, subject string) erro
 	return shard.RetryIfReserved(err)
 }
 
-// Unbind removes the binding of an account in all regions. The next person who signs in with its name gets it.
+// Unbind removes the binding of an account in all regions.
 func (bs *Bindings) Unbind(ctx context.Context, user string) error {
 	_, err := bs.shards.OfUser(user).Execute(ctx, &logpb.Command{SetBinding: &logpb.Binding{User: user}})
 	return err

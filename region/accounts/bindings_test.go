@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -26,6 +27,7 @@ func TestExistingAccountsKeepTheirNames(t *testing.T) {
 	for _, user := range []string{"Ann", "ann", "aB3x"} {
 		require.NoError(t, r.Homes.RegisterLocally(t.Context(), user))
 	}
+	require.NoError(t, r.Bindings.MatchNames(t.Context(), "https://accounts.example.net", time.Now().Add(time.Hour)))
 	for _, p := range []accounts.Person{
 		{Subject: "1", Name: "Ann"},
 		{Subject: "2", Name: "ann"},
@@ -35,7 +37,7 @@ func TestExistingAccountsKeepTheirNames(t *testing.T) {
 		account, err := r.Bindings.FindAccount(t.Context(), p)
 		require.NoError(t, err)
 		require.Equal(t, p.Name, account.User)
-		require.NoError(t, r.Bindings.ClaimAccount(t.Context(), account.Claim))
+		require.NoError(t, r.Bindings.ClaimAccount(t.Context(), account))
 	}
 }
 
@@ -50,9 +52,9 @@ func TestOneOfTwoSimultaneousSignInsGetsTheAccount(t *testing.T) {
 		require.NoError(t, err)
 		found = append(found, account)
 	}
-	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), found[0].Claim))
-	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), found[1].Claim), "a second tab of the same person")
-	require.ErrorIs(t, r.Bindings.ClaimAccount(t.Context(), found[2].Claim), accounts.ErrNameTaken)
+	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), found[0]))
+	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), found[1]), "a second tab of the same person")
+	require.ErrorIs(t, r.Bindings.ClaimAccount(t.Context(), found[2]), accounts.ErrNameTaken)
 }
 
 // nameInShard returns a user name that belongs to one of two shards.
@@ -82,11 +84,12 @@ func TestSignInNeedsOnlyTheShardOfItsAccount(t *testing.T) {
 		require.ErrorIs(t, err, shard.ErrUnavailable, why)
 	}
 
-	requireAccount(failing, accounts.Person{Name: ann.Name}, ann.Name)
+	_, err := failing.Bindings.FindAccount(t.Context(), accounts.Person{Name: ann.Name})
+	require.NoError(t, err, "a token without a subject has no binding")
 	requireUnavailable("the other shard may have her binding")
 	account, err := r.Bindings.FindAccount(t.Context(), ann)
 	require.NoError(t, err)
-	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), account.Claim))
+	require.NoError(t, r.Bindings.ClaimAccount(t.Context(), account))
 	requireAccount(failing, ann, ann.Name)
 	requireAccount(waiting, ann, ann.Name)
 	_, err = failing.Bindings.FindAccount(t.Context(), accounts.Person{Name: ann.Name})
@@ -117,4 +120,27 @@ func TestCapitalizedNameIsNotTakenAsTypedWhileAShardIsDown(t *testing.T) {
 	got, err = failing.Bindings.ResolveUser(t.Context(), user)
 	require.NoError(t, err)
 	require.Equal(t, user, got)
+}
+
+func TestPersonWhoNeedsAnAccountGetsNoNewOne(t *testing.T) {
+	t.Parallel()
+	r := soloRegion(t)
+	p := accounts.Person{Issuer: "https://accounts.google.com", Subject: "1", Name: "ann@gmail.com", NeedsAccount: true}
+	_, err := r.Bindings.FindAccount(t.Context(), p)
+	require.ErrorIs(t, err, accounts.ErrNoSignUp)
+
+	require.NoError(t, r.Bindings.Bind(t.Context(), "ann", p.Issuer, p.Subject))
+	account, err := r.Bindings.FindAccount(t.Context(), p)
+	require.NoError(t, err)
+	require.Equal(t, accounts.Account{User: "ann"}, account)
+}
+
+func TestFirstSignInOfAPersonWithAColonNeedsEveryShard(t *testing.T) {
+	t.Parallel()
+	r := region.New("aa", regiontest.Open(t, 2, nil), nil)
+	failing := region.New("aa", []shard.Shard{r.Shards()[0], {Client: regiontest.Leaderless{}}}, nil)
+	user := nameInShard(nameInShard("customer", 0)+":", 0)
+	require.ErrorIs(t, failing.People.Admit(t.Context(), user), shard.ErrUnavailable)
+	require.NoError(t, r.People.Admit(t.Context(), user))
+	require.NoError(t, failing.People.Admit(t.Context(), user))
 }

@@ -15,6 +15,7 @@
 //   - Deactivation, revocation and erasure are idempotent. After an error, repeating the call completes them.
 //   - A call that ends sessions succeeds only if every shard of this region has the revocation. So it reaches the
 //     nodes on both sides of a partition. Otherwise the call fails, or returns ErrPending.
+//   - A name at an OpenID provider opens no existing account by itself, unless an operator allows that for a time.
 //   - Two people never claim the same account in one region. If they do so in two regions during a partition, the
 //     commit logs settle on one binding.
 //   - A built-in account never gets a name that a user of a linked region has, ignoring case. Afterward, no token and
@@ -42,9 +43,9 @@
 // registration unless it has committed. If that region was removed, the claim stands if any remaining region has the
 // account.
 //
-// Regions that were never linked may have given one name to two people. When they are linked, the earlier account wins,
-// and an account wins over a user who only has a token. The loser's credentials and role are dropped, but conversations
-// follow the name.
+// Regions that were never linked may have given one name to two people, and conversations follow the name. Package link
+// therefore refuses their first link until both people are deactivated. Then the earlier account wins, and an account
+// wins over a user who only has a token. The loser's credentials and role are dropped.
 //
 // # Credentials and devices
 //

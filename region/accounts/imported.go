@@ -18,7 +18,7 @@ type ImportedUser struct {
 	Name   string // from NormalizeName
 	// HasAccount gives them a built-in account without credentials. Otherwise they use single sign-on or tokens.
 	HasAccount bool
-	// Email is the address of that account, which the other service has confirmed. It may be "".
+	// Email is their address, which the other service has confirmed, or "". It lets them claim either kind of account.
 	Email string
 }
 
@@ -31,7 +31,7 @@ type EarlierImport struct {
 
 // FindImported returns the user with an ID in another service.
 func (ls *Logins) FindImported(ctx context.Context, source string) (EarlierImport, error) {
-	found, err := ls.find(ctx, state.FieldImported+source, func() {})
+	found, err := findLogins(ctx, ls.shards, state.FieldImported+source, func() {})
 	if len(found) == 0 {
 		return EarlierImport{}, err
 	}
@@ -46,6 +46,10 @@ func (ls *Logins) BeginImport(ctx context.Context, u ImportedUser) error {
 		Set:  []*logpb.LoginField{{Name: state.FieldImported + u.Source}, {Name: state.FieldImporting}},
 	}
 
+	if u.Email != "" {
+		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldEmail, Address: u.Email})
+	}
+
 	if !u.HasAccount {
 		if err := errors.Join(ls.CheckName(ctx, u.Name), ls.signUp.CheckUser(ctx, u.Name)); err != nil {
 			return err
@@ -55,9 +59,6 @@ func (ls *Logins) BeginImport(ctx context.Context, u ImportedUser) error {
 	}
 
 	c.Handle = NewHandle()
-	if u.Email != "" {
-		c.Set = append(c.Set, &logpb.LoginField{Name: state.FieldEmail, Address: u.Email})
-	}
 	_, err := ls.create(ctx, c, func() error { return nil })
 	return err
 }
@@ -74,6 +75,12 @@ func (ls *Logins) MarkImported(ctx context.Context, user, source string) error {
 	c := &logpb.LoginChange{User: user, Set: []*logpb.LoginField{{Name: state.FieldImported + source}}}
 	_, err := ls.changeIn(ctx, ls.name, c)
 	return err
+}
+
+// Address returns the confirmed address of a user, who may be imported and have no built-in account, or "".
+func (ls *Logins) Address(ctx context.Context, user string) (string, error) {
+	record, err := readLogin(ctx, ls.shards.OfUser(user), user)
+	return state.LoginField(record, state.FieldEmail).GetAddress(), err
 }
 
 // IsUnclaimed reports whether an imported account is active, and has no credential yet.

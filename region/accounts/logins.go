@@ -133,7 +133,7 @@ func (ls *Logins) Latest(ctx context.Context, user string) (*Login, error) {
 func (ls *Logins) FindByHandle(ctx context.Context, handle []byte) (*Login, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	found, err := ls.find(ctx, state.HandleTerm(handle), cancel)
+	found, err := findLogins(ctx, ls.shards, state.HandleTerm(handle), cancel)
 	if len(found) == 0 {
 		return toLogin(nil, err)
 	}
@@ -142,7 +142,7 @@ func (ls *Logins) FindByHandle(ctx context.Context, handle []byte) (*Login, erro
 
 // FindByEmail is Get for the accounts that have confirmed an address, ignoring case.
 func (ls *Logins) FindByEmail(ctx context.Context, address string) (all []*Login, err error) {
-	found, err := ls.find(ctx, state.EmailTerm(address), func() {})
+	found, err := findLogins(ctx, ls.shards, state.EmailTerm(address), func() {})
 	for _, record := range found {
 		if l, err := toLogin(record, nil); err == nil {
 			all = append(all, l)
@@ -151,9 +151,9 @@ func (ls *Logins) FindByEmail(ctx context.Context, address string) (all []*Login
 	return all, err
 }
 
-// find returns the records with a term, sorted by user. On error, it still returns the records from the shards that
-// have answered. It calls onFound for each shard that has some.
-func (ls *Logins) find(ctx context.Context, term string, onFound func()) ([]*logpb.Login, error) {
+// findLogins returns the records with a term, sorted by user. On error, it still returns the records from the shards
+// that have answered. It calls onFound for each shard that has some.
+func findLogins(ctx context.Context, shards shard.Set, term string, onFound func()) ([]*logpb.Login, error) {
 	read := func(ctx context.Context, sh shard.Shard) ([]*logpb.Login, error) {
 		found, err := sh.Logins(ctx, &logpb.LoginsQuery{Term: term})
 		if len(found.GetLogins()) > 0 {
@@ -162,7 +162,7 @@ func (ls *Logins) find(ctx context.Context, term string, onFound func()) ([]*log
 		return found.GetLogins(), err
 	}
 
-	byShard, err := fanout.Partial(ctx, shard.Timeout, ls.shards, read)
+	byShard, err := fanout.Partial(ctx, shard.Timeout, shards, read)
 	all := slices.Concat(byShard...)
 	slices.SortFunc(all, func(a, b *logpb.Login) int { return strings.Compare(a.GetUser(), b.GetUser()) })
 	return all, err

@@ -35,16 +35,19 @@ func NewPeople(name string, a *Accounts, p *peers.Peers) *People {
 // Admit records that a name belongs to a person, which ends any bot with that name. Call it for each signed token,
 // before the token is used. It does nothing for a name without a colon, and one query once the name is recorded.
 //
-// It fails only if a bot with that name could still sign in. A shard that can't be written gets the record at the
-// person's next sign-in.
+// A person's first sign-in needs every shard, because a shard without the record would take them for a bot. Later ones
+// need only their own shard.
 func (p *People) Admit(ctx context.Context, user string) error {
 	if !state.MayBeBot(user) {
 		return nil
 	}
 
 	err := p.record(ctx, user)
-	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) {
-		return nil
+	if errors.Is(err, errNotCopied) || errors.Is(err, shard.ErrLost) { // no bot with that name can sign in
+		own, _ := p.shards.OfUser(user).Account(ctx, user) // err has the cause
+		if own.GetCopied() != logpb.Personhood_NOT_A_PERSON {
+			return nil
+		}
 	}
 	return err
 }

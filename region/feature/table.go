@@ -7,6 +7,9 @@ import "github.com/parley-chat/parley/region/commitlog/state"
 // PersonalURLs lets the URL of a file end with its user's access.
 var PersonalURLs = New("personal file URLs", state.VersionPersonalURLs, ThisRegion)
 
+// ProvenNames keeps a name from opening another person's account, after a sign-in or a region's first link.
+var ProvenNames = New("proven names", state.VersionPeopleList, ThisRegion)
+
 // RoomSettings returns the feature that the room settings with these texts need.
 func RoomSettings(texts ...string) Feature {
 	return New("room settings", state.SettingsVersion(texts...), AllRegions)

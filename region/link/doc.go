@@ -10,6 +10,7 @@
 // # Guarantees
 //
 //   - A region below state.MinVersion is greeted, but neither read nor called: see versions.go.
+//   - A region doesn't begin to read another while they have given one name to two people: see first_link.go.
 //   - An interrupted reader continues without losing or duplicating events.
 //   - The events of an origin are written in order. Missing earlier events are fetched first, or recorded as lost if no
 //     region has them.

@@ -49,6 +49,7 @@ type Config struct {
 type Links struct {
 	cfg    Config
 	routes *routing.Table // has the same regions as peers
+	first  firstLinks
 
 	mu         sync.Mutex
 	region     *region.Region // set by Follow, with leadership

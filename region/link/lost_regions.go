@@ -230,7 +230,10 @@ func (w *lostWatcher) reconcile(ctx context.Context, p *peer, lost string, a *lo
 	defer silenceTimer.Cancel()
 
 	start := time.Now()
-	err := r.reconcile(readCtx, silenceTimer, "")
+	err := r.checkFirstLink(readCtx, silenceTimer)
+	if err == nil {
+		err = r.reconcile(readCtx, silenceTimer, "")
+	}
 	if ctx.Err() == nil {
 		a.failures.Record(err)
 	}

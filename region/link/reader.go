@@ -240,6 +240,11 @@ func (r *reader) readFromPosition(ctx context.Context, silenceTimer *progress.Ti
 	if err := r.updateZones(ctx); err != nil {
 		return err
 	}
+	if position.GetOrigin() == "" {
+		if err := r.checkFirstLink(ctx, silenceTimer); err != nil {
+			return err
+		}
+	}
 
 	silenceTimer.Restart()
 	readCtx, cancel := context.WithCancel(ctx)

@@ -107,16 +107,25 @@ func (v *Verifier) CheckNotRevoked(ctx context.Context, token auth.Identity) err
 func (v *Verifier) Account(ctx context.Context, p accounts.Person, token auth.Identity) (string, error) {
 	account, err := v.region.Bindings.FindAccount(ctx, p)
 	switch {
-	case err != nil || account.Claim == nil:
+	case err != nil || !account.NeedsClaim():
 	case errors.Is(p.Doubt, signin.ErrUnavailable): // the issuer may yet say that the name is not theirs
 		return "", signin.ErrUnavailable
-	case p.Doubt == nil: // otherwise they use the account without binding it
+	default:
 		token.User = account.User
 		err = v.claimAccount(ctx, p, account, token)
 	}
 
+	if errors.Is(err, accounts.ErrUnproven) && errors.Is(p.Doubt, signin.ErrUnavailable) { // or that it is theirs
+		return "", signin.ErrUnavailable
+	}
+	if errors.Is(err, accounts.ErrUnproven) {
+		return "", signin.Unproven(p, err)
+	}
 	if errors.Is(err, accounts.ErrNameTaken) {
 		return "", signin.NameTaken(p, err)
+	}
+	if errors.Is(err, accounts.ErrNoSignUp) {
+		return "", signin.NoSignUp(p, err)
 	}
 	if errors.Is(err, accounts.ErrReservedName) {
 		return "", signin.NameReserved(p, err)
@@ -136,9 +145,11 @@ func (v *Verifier) claimAccount(
 		return err
 	}
 
-	if err := v.region.Bindings.ClaimAccount(ctx, account.Claim); err != nil {
+	if err := v.region.Bindings.ClaimAccount(ctx, account); err != nil {
 		return err
 	}
-	v.log.Info("account bound", "user", account.User, "issuer", p.Issuer, "subject", p.Subject)
+	if account.Claim != nil {
+		v.log.Info("account bound", "user", account.User, "issuer", p.Issuer, "subject", p.Subject)
+	}
 	return nil
 }

@@ -14,6 +14,8 @@ var (
 	unbindRoute = route{"/unbind", fullAccess, operatorsOnly, jsonHandler((*Backend).unbind)}
 )
 
+var errNoIssuer = errors.New("single sign-on is not configured on this node: set auth.oidc.issuer")
+
 // BindRequest names an account, and a person's ID at the OpenID provider.
 type BindRequest struct {
 	User    string `json:"user"`
@@ -44,7 +46,7 @@ func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error)
 	case req.Subject == "":
 		return result, errors.New("subject: empty: want the person's ID at the OpenID provider")
 	case result.Issuer == "":
-		return result, errors.New("single sign-on is not configured on this node: set auth.oidc.issuer")
+		return result, errNoIssuer
 	}
 	if err := b.checkClock(); err != nil {
 		return result, err

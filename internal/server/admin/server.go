@@ -18,6 +18,7 @@ var routes = []route{
 	setupLinkRoute,
 	bindRoute,
 	unbindRoute,
+	matchNamesRoute,
 	debugRoute,
 	disconnectRoute,
 	drainRoute,

@@ -46,6 +46,8 @@ type Status struct {
 	Residency    []StorageProblem `json:"residency,omitempty"` // of the node that was asked
 	// SignUp is nil unless auth.accounts.registration_only is set or still in force.
 	SignUp *signup.Status `json:"sign_up,omitempty"`
+	// MatchesNamesUntil is set while single sign-on opens an unbound account by its name.
+	MatchesNamesUntil time.Time `json:"matches_names_until,omitzero"`
 
 	// Differences is the result of CompareSettings.
 	Differences []Difference `json:"differences,omitempty"`
@@ -147,6 +149,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 		}
 	})
 	queries.Go(func() { s.SignUp, _ = b.Region.SignUp.Status(ctx) }) // s.Region shows why it fails
+	queries.Go(func() { s.MatchesNamesUntil = b.matchesNamesUntil(ctx) })
 	var probes map[string]string
 	queries.Go(func() { probes, _ = b.Latency.LatestProbes(ctx, probesWithin) }) // s.Region shows why it fails
 	var settings map[string]regionSettings

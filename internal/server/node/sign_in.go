@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/internal/text/textfile"
+	"github.com/parley-chat/parley/internal/util/retry"
 )
 
 // signInPart keeps the OpenID provider's metadata current, and tells the web client where users sign in.
@@ -36,6 +37,14 @@ func signInPart(n *Node) part {
 			return nil
 		},
 		status: func(s *report.Sources) { s.SignInProblem = n.edge.SignInProblem },
+		run: func(ctx context.Context) {
+			if issuer := n.edge.IssuerURL(); issuer != "" {
+				_ = retry.Until(ctx, func() (bool, error) { // only a shutdown ends it early
+					err := n.region.Bindings.KeepMatchingNames(ctx, issuer)
+					return err == nil, err
+				})
+			}
+		},
 		reload: func(r *reload) { setPage(r.next.Auth) }, // edgePart applies and claims the rest of auth
 		close: func() error {
 			if n.issuer != nil {

@@ -71,6 +71,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addPendingSettings(s)
 	l.addHomes(s)
 	l.addSignUp(s.SignUp)
+	l.addNameMatching(s.MatchesNamesUntil)
 	l.addUpgrade(s)
 	l.addOlderRegions(s)
 

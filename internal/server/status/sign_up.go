@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/parley-chat/parley/region/signup"
 )
@@ -26,5 +27,12 @@ func printSignUp(w io.Writer, s *signup.Status) {
 func (l *problemList) addSignUp(s *signup.Status) {
 	if s != nil && s.Waiting != "" {
 		l.add("sign-up", "a change is waiting: %s", s.Waiting)
+	}
+}
+
+func (l *problemList) addNameMatching(until time.Time) {
+	if !until.IsZero() {
+		l.add("sign-in", "until %s, anyone at the single sign-on provider can claim the unbound account with their "+
+			"username: to end that now, run parley admin match-names --days 0", until.Format("2006-01-02 15:04 MST"))
 	}
 }

@@ -3,6 +3,7 @@ package scenarios
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -19,14 +20,26 @@ const issuer = "https://accounts.example.net"
 func (s *site) signInAs(subject, name string) string {
 	s.t.Helper()
 	account, err := s.Bindings.FindAccount(s.w.ctx, accounts.Person{Issuer: issuer, Subject: subject, Name: name})
-	if err == nil && account.Claim != nil {
-		err = s.Bindings.ClaimAccount(s.w.ctx, account.Claim)
+	if err == nil && account.NeedsClaim() {
+		err = s.Bindings.ClaimAccount(s.w.ctx, account)
 	}
 	if err != nil {
 		require.ErrorIs(s.t, err, accounts.ErrNameTaken)
 		return ""
 	}
 	return account.User
+}
+
+// matchNames lets people claim the accounts with their names, and waits until all running regions do.
+func (s *site) matchNames() {
+	s.t.Helper()
+	require.NoError(s.t, s.Bindings.MatchNames(s.w.ctx, issuer, time.Now().Add(time.Hour)))
+	for _, other := range s.w.running() {
+		s.w.Eventually(other.Name()+" matches names", func() bool {
+			until, _ := other.Bindings.MatchesNamesUntil(s.w.ctx, issuer)
+			return !until.IsZero()
+		})
+	}
 }
 
 // waitForBinding waits until all running regions have bound an account to a subject.
@@ -54,6 +67,8 @@ func TestBindingOutlastsFailoverMoveErasureAndRecovery(t *testing.T) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 		aa.register("ann")
 		cc.register("cid")
+		require.Empty(t, cc.signInAs("1", "ann"), "her name proves nothing")
+		aa.matchNames()
 		backup := cc.nodes.Backup()
 		require.Equal(t, "ann", cc.signInAs("1", "ann"))
 		require.Equal(t, "cid", aa.signInAs("3", "cid"))
@@ -107,7 +122,9 @@ func TestFirstSignInAsksTheOtherRegions(t *testing.T) {
 
 		require.Empty(t, bb.signInAs("2", "ann"))
 		require.Equal(t, "ann", bb.signInAs("1", "ann.smith"))
-		require.Equal(t, "Dan", bb.signInAs("3", "dan"))
+		require.Empty(t, bb.signInAs("3", "dan"))
+		require.Empty(t, bb.signInAs("4", "CID"))
+		require.NoError(t, bb.Bindings.MatchNames(w.ctx, issuer, time.Now().Add(time.Hour)))
 		require.Empty(t, bb.signInAs("4", "cid"), "an operator must choose between two spellings")
 		require.Equal(t, "CID", bb.signInAs("4", "CID"))
 
@@ -128,6 +145,28 @@ func TestSingleSignOnGetsAReservedNameOnlyFromAnOperator(t *testing.T) {
 		require.NoError(t, w.bb.Bindings.Bind(w.ctx, "admin", issuer, "1"))
 		require.Equal(t, "admin", w.bb.signInAs("1", "Admin"))
 		w.aa.user("all") // an existing user
+		w.aa.matchNames()
 		require.Equal(t, "all", w.bb.signInAs("3", "all"))
+	})
+}
+
+func TestUpgradeKeepsMatchingNamesForAWhile(t *testing.T) {
+	cfg := worldtest.Config{Regions: []string{"aa"}, EntryVersions: map[string]uint32{"aa": state.MinVersion}}
+	run(t, cfg, func(t *testing.T, w *world) {
+		aa := w.aa
+		aa.register("ann", "ben", "cid")
+		require.Equal(t, "ann", aa.signInAs("1", "ann"))
+
+		require.NoError(t, aa.Bindings.KeepMatchingNames(w.ctx, issuer))
+		aa.finalizeUpgrade()
+		require.Equal(t, "ben", aa.signInAs("2", "ben"))
+		until, err := aa.Bindings.MatchesNamesUntil(w.ctx, issuer)
+		require.NoError(t, err)
+		require.WithinDuration(t, time.Now().AddDate(0, 0, 30), until, time.Hour)
+
+		const later = "https://later.example.net"
+		require.NoError(t, aa.Bindings.KeepMatchingNames(w.ctx, later))
+		_, err = aa.Bindings.FindAccount(w.ctx, accounts.Person{Issuer: later, Subject: "3", Name: "cid"})
+		require.ErrorIs(t, err, accounts.ErrUnproven, "a provider that is added after the upgrade")
 	})
 }

@@ -76,7 +76,7 @@ func (s *site) requireReserved(names ...string) {
 		_, err := s.Homes.RegisterNew(s.w.ctx, name)
 		require.ErrorIs(s.t, err, shard.ErrNameReserved, name)
 		claim := &logpb.Binding{User: name, Issuer: issuer, Subject: make([]byte, 32)}
-		require.ErrorIs(s.t, s.Bindings.ClaimAccount(s.w.ctx, claim), shard.ErrNameReserved, name)
+		require.ErrorIs(s.t, s.Bindings.ClaimAccount(s.w.ctx, accounts.Account{User: claim.GetUser(), Claim: claim}), shard.ErrNameReserved, name)
 	}
 }
 

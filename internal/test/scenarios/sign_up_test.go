@@ -192,7 +192,7 @@ func TestOnlyRegistrationCreatesUsers(t *testing.T) {
 		_, err = aa.Homes.AssignHome(w.ctx, "dan", "bb")
 		require.ErrorIs(t, err, shard.ErrUnavailable)
 		claim := &logpb.Binding{User: "dan", Issuer: issuer, Subject: make([]byte, 32)}
-		require.ErrorIs(t, aa.Bindings.ClaimAccount(w.ctx, claim), shard.ErrUnavailable)
+		require.ErrorIs(t, aa.Bindings.ClaimAccount(w.ctx, accounts.Account{User: claim.GetUser(), Claim: claim}), shard.ErrUnavailable)
 
 		// Existing users, bots and probes go on.
 		for _, user := range []string{"Cid", "bea", state.ProbePrefix + "aa"} {

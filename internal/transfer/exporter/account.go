@@ -98,8 +98,9 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 	if errors.Is(loginErr, accounts.ErrNoAccount) {
 		loginErr = nil
 	}
+	address, addressErr := ex.Region.Logins.Address(ctx, user)
 	roamer, roamerErr := ex.Region.Moves.Roamer(ctx, user)
-	err := cmp.Or(profileErr, statusErr, bindingErr, roleErr, botsErr, settingsErr, loginErr, roamerErr)
+	err := cmp.Or(profileErr, statusErr, bindingErr, roleErr, botsErr, settingsErr, loginErr, addressErr, roamerErr)
 	if err != nil {
 		return nil, fmt.Errorf("read the account of %s: %w", user, err)
 	}
@@ -114,6 +115,7 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 			HidesTime:     profile.GetHidesTime(),
 			Administrator: isAdministrator,
 			Deactivated:   state.IsDeactivated(status),
+			Email:         address,
 			Issuer:        binding.GetIssuer(),
 			Notifications: exportNotifications(s),
 		},
@@ -144,7 +146,7 @@ func (ex *Exporter) accountHere(ctx context.Context, req accountRequest) (*expor
 }
 
 func addLogin(a *archive.Account, l *accounts.Login) {
-	a.Created, a.Email, a.PendingEmail, a.HasPassword = l.Created.UTC(), l.Email, l.PendingEmail, l.PasswordHash != ""
+	a.Created, a.PendingEmail, a.HasPassword = l.Created.UTC(), l.PendingEmail, l.PasswordHash != ""
 	for _, p := range l.Passkeys {
 		passkey := archive.Item{Name: p.Name, Created: p.Created.UTC(), LastUsed: p.LastUsed.UTC()}
 		a.Passkeys = append(a.Passkeys, passkey)

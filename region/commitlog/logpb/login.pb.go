@@ -517,7 +517,8 @@ type LoginsQuery struct {
 	Term          string                 `protobuf:"bytes,2,opt,name=term,proto3" json:"term,omitempty"` // see state.TermAdministrator
 	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"` // whether it can be registered
 	Reservations  bool                   `protobuf:"varint,4,opt,name=reservations,proto3" json:"reservations,omitempty"`
-	Unregistered  string                 `protobuf:"bytes,2250,opt,name=unregistered,proto3" json:"unregistered,omitempty"` // a user: whether they would be new
+	Unregistered  string                 `protobuf:"bytes,2250,opt,name=unregistered,proto3" json:"unregistered,omitempty"`                        // a user: whether they would be new
+	PeopleAfter   *string                `protobuf:"bytes,2251,opt,name=people_after,json=peopleAfter,proto3,oneof" json:"people_after,omitempty"` // a user: the next page of people, each with only their claim and deactivation
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -583,6 +584,13 @@ func (x *LoginsQuery) GetReservations() bool {
 func (x *LoginsQuery) GetUnregistered() string {
 	if x != nil {
 		return x.Unregistered
+	}
+	return ""
+}
+
+func (x *LoginsQuery) GetPeopleAfter() string {
+	if x != nil && x.PeopleAfter != nil {
+		return *x.PeopleAfter
 	}
 	return ""
 }
@@ -875,13 +883,15 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x16\n" +
 	"\x06region\x18\x03 \x01(\tR\x06region\x12\x14\n" +
-	"\x05since\x18\x04 \x01(\x03R\x05since\"\x92\x01\n" +
+	"\x05since\x18\x04 \x01(\x03R\x05since\"\xcc\x01\n" +
 	"\vLoginsQuery\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04term\x18\x02 \x01(\tR\x04term\x12\x12\n" +
 	"\x04name\x18\x03 \x01(\tR\x04name\x12\"\n" +
 	"\freservations\x18\x04 \x01(\bR\freservations\x12#\n" +
-	"\funregistered\x18\xca\x11 \x01(\tR\funregistered\"\xb1\x01\n" +
+	"\funregistered\x18\xca\x11 \x01(\tR\funregistered\x12'\n" +
+	"\fpeople_after\x18\xcb\x11 \x01(\tH\x00R\vpeopleAfter\x88\x01\x01B\x0f\n" +
+	"\r_people_after\"\xb1\x01\n" +
 	"\x06Logins\x12,\n" +
 	"\x06logins\x18\x01 \x03(\v2\x14.parley.log.v1.LoginR\x06logins\x12>\n" +
 	"\freservations\x18\x02 \x03(\v2\x1a.parley.log.v1.ReservationR\freservations\x12\x14\n" +
@@ -958,6 +968,7 @@ func file_region_commitlog_logpb_login_proto_init() {
 	file_region_commitlog_logpb_decision_proto_init()
 	file_region_commitlog_logpb_position_proto_init()
 	file_region_commitlog_logpb_login_proto_msgTypes[1].OneofWrappers = []any{}
+	file_region_commitlog_logpb_login_proto_msgTypes[4].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{

@@ -531,6 +531,17 @@ func (m *LoginsQuery) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.PeopleAfter != nil {
+		i -= len(*m.PeopleAfter)
+		copy(dAtA[i:], *m.PeopleAfter)
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(len(*m.PeopleAfter)))
+		i--
+		dAtA[i] = 0x1
+		i--
+		dAtA[i] = 0x8c
+		i--
+		dAtA[i] = 0xda
+	}
 	if len(m.Unregistered) > 0 {
 		i -= len(m.Unregistered)
 		copy(dAtA[i:], m.Unregistered)
@@ -1052,6 +1063,10 @@ func (m *LoginsQuery) SizeVT() (n int) {
 	}
 	l = len(m.Unregistered)
 	if l > 0 {
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.PeopleAfter != nil {
+		l = len(*m.PeopleAfter)
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
@@ -2717,6 +2732,39 @@ func (m *LoginsQuery) UnmarshalVT(dAtA []byte) error {
 				return io.ErrUnexpectedEOF
 			}
 			m.Unregistered = string(dAtA[iNdEx:postIndex])
+			iNdEx = postIndex
+		case 2251:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field PeopleAfter", wireType)
+			}
+			var stringLen uint64
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				stringLen |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			intStringLen := int(stringLen)
+			if intStringLen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + intStringLen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			s := string(dAtA[iNdEx:postIndex])
+			m.PeopleAfter = &s
 			iNdEx = postIndex
 		default:
 			iNdEx = preIndex

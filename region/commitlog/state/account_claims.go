@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -24,6 +25,8 @@ const (
 	maxReservations = 1000
 	// maxClaim bounds the ID of a claim and the handle of a login, in bytes.
 	maxClaim = 64
+	// peoplePage is the page size of Reader.people.
+	peoplePage = 2000
 )
 
 // IsClaimed reports whether a login belongs to a built-in account. l may be nil.
@@ -117,6 +120,36 @@ func (r Reader) hasLoginNamed(name string, version uint32) (bool, error) {
 		}
 	}
 	return false, nil
+}
+
+// people returns the next page of the users who have a login or a profile, sorted by name. Each has only their claim,
+// and whether they are deactivated.
+//
+// It ignores homes. A reconciliation brings them before the logins, so a built-in account could seem to lack its claim.
+func (r Reader) people(afterUser string) (page []*logpb.Login, err error) {
+	var users []string
+	for _, table := range []byte{tableLogin, tableProfile} {
+		end := len(users) + peoplePage
+		err := r.scanAfter(table, afterUser, func(key, _ []byte) (bool, error) {
+			users = append(users, string(key[1:]))
+			return len(users) < end, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.Sort(users)
+	users = slices.Compact(users)
+
+	for _, user := range users[:min(len(users), peoplePage)] {
+		l, loginErr := r.storedLogin(user)
+		account, accountErr := r.Account(user)
+		if err := cmp.Or(loginErr, accountErr); err != nil {
+			return nil, err
+		}
+		page = append(page, &logpb.Login{User: user, Claim: l.GetClaim(), Deactivated: IsDeactivated(account)})
+	}
+	return page, nil
 }
 
 // isNameClaimed reports whether a built-in account has a user's name. If the shard already knows a user with a

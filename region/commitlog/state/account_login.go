@@ -118,6 +118,8 @@ func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
 		found.Taken, err = r.isNameTaken(q.GetName(), meta.GetVersion())
 	case q.GetUnregistered() != "":
 		found.Unregistered, err = r.isUnregistered(q.GetUnregistered())
+	case q.PeopleAfter != nil:
+		found.Logins, err = r.people(q.GetPeopleAfter())
 	case q.GetTerm() != "":
 		prefix := loginTermKey(q.GetTerm(), "")
 		err = r.scan(prefix, keyAfter(prefix), func(key, _ []byte) (bool, error) {

@@ -334,4 +334,6 @@ const (
 	// versionExclusions is the first version in which a removal, ban or deactivation affects the invitations that its
 	// user knows: see room_invitation_exclusions.go.
 	versionExclusions = 11
+	// VersionPeopleList is the first version whose binaries list the people of a shard: see Reader.people.
+	VersionPeopleList = 11
 )

@@ -1237,6 +1237,119 @@ func (x *ReachableRegion) GetServes() []string {
 	return nil
 }
 
+type PeopleRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // of the caller
+	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`  // with after: where the last page has ended
+	After         string                 `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PeopleRequest) Reset() {
+	*x = PeopleRequest{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PeopleRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PeopleRequest) ProtoMessage() {}
+
+func (x *PeopleRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PeopleRequest.ProtoReflect.Descriptor instead.
+func (*PeopleRequest) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *PeopleRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *PeopleRequest) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *PeopleRequest) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
+// PeopleReply is empty at the end, and if the region has read the caller's log before.
+type PeopleReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
+	People        []*logpb.Login         `protobuf:"bytes,2,rep,name=people,proto3" json:"people,omitempty"` // as for LoginsQuery.people_after
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PeopleReply) Reset() {
+	*x = PeopleReply{}
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PeopleReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PeopleReply) ProtoMessage() {}
+
+func (x *PeopleReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PeopleReply.ProtoReflect.Descriptor instead.
+func (*PeopleReply) Descriptor() ([]byte, []int) {
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+}
+
+func (x *PeopleReply) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *PeopleReply) GetPeople() []*logpb.Login {
+	if x != nil {
+		return x.People
+	}
+	return nil
+}
+
 type HomeRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
@@ -1247,7 +1360,7 @@ type HomeRequest struct {
 
 func (x *HomeRequest) Reset() {
 	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1259,7 +1372,7 @@ func (x *HomeRequest) String() string {
 func (*HomeRequest) ProtoMessage() {}
 
 func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1272,7 +1385,7 @@ func (x *HomeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
 func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *HomeRequest) GetUser() string {
@@ -1298,7 +1411,7 @@ type HomeReply struct {
 
 func (x *HomeReply) Reset() {
 	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1310,7 +1423,7 @@ func (x *HomeReply) String() string {
 func (*HomeReply) ProtoMessage() {}
 
 func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1323,7 +1436,7 @@ func (x *HomeReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
 func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *HomeReply) GetHome() string {
@@ -1366,7 +1479,7 @@ type PageRequest struct {
 
 func (x *PageRequest) Reset() {
 	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1378,7 +1491,7 @@ func (x *PageRequest) String() string {
 func (*PageRequest) ProtoMessage() {}
 
 func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1391,7 +1504,7 @@ func (x *PageRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
 func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *PageRequest) GetConv() []byte {
@@ -1593,7 +1706,7 @@ type PageReply struct {
 
 func (x *PageReply) Reset() {
 	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1605,7 +1718,7 @@ func (x *PageReply) String() string {
 func (*PageReply) ProtoMessage() {}
 
 func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1618,7 +1731,7 @@ func (x *PageReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
 func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *PageReply) GetEvents() []*logpb.Event {
@@ -1744,7 +1857,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1756,7 +1869,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1769,7 +1882,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1803,7 +1916,7 @@ type EraseRequest struct {
 
 func (x *EraseRequest) Reset() {
 	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1815,7 +1928,7 @@ func (x *EraseRequest) String() string {
 func (*EraseRequest) ProtoMessage() {}
 
 func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1828,7 +1941,7 @@ func (x *EraseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
 func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *EraseRequest) GetUser() string {
@@ -1854,7 +1967,7 @@ type EraseReply struct {
 
 func (x *EraseReply) Reset() {
 	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1866,7 +1979,7 @@ func (x *EraseReply) String() string {
 func (*EraseReply) ProtoMessage() {}
 
 func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1879,7 +1992,7 @@ func (x *EraseReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
 func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EraseReply) GetEvents() uint64 {
@@ -1898,7 +2011,7 @@ type RoomSignersRequest struct {
 
 func (x *RoomSignersRequest) Reset() {
 	*x = RoomSignersRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1910,7 +2023,7 @@ func (x *RoomSignersRequest) String() string {
 func (*RoomSignersRequest) ProtoMessage() {}
 
 func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1923,7 +2036,7 @@ func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSignersRequest.ProtoReflect.Descriptor instead.
 func (*RoomSignersRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *RoomSignersRequest) GetUser() string {
@@ -1943,7 +2056,7 @@ type RoomSignersReply struct {
 
 func (x *RoomSignersReply) Reset() {
 	*x = RoomSignersReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1955,7 +2068,7 @@ func (x *RoomSignersReply) String() string {
 func (*RoomSignersReply) ProtoMessage() {}
 
 func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1968,7 +2081,7 @@ func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoomSignersReply.ProtoReflect.Descriptor instead.
 func (*RoomSignersReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RoomSignersReply) GetCreators() []string {
@@ -1996,7 +2109,7 @@ type ArrivedRequest struct {
 
 func (x *ArrivedRequest) Reset() {
 	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2008,7 +2121,7 @@ func (x *ArrivedRequest) String() string {
 func (*ArrivedRequest) ProtoMessage() {}
 
 func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2021,7 +2134,7 @@ func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
 func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
@@ -2058,7 +2171,7 @@ type ArrivedReply struct {
 
 func (x *ArrivedReply) Reset() {
 	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2070,7 +2183,7 @@ func (x *ArrivedReply) String() string {
 func (*ArrivedReply) ProtoMessage() {}
 
 func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2083,7 +2196,7 @@ func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
 func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *ArrivedReply) GetHomeApplied() bool {
@@ -2132,7 +2245,7 @@ type CompleteConversation struct {
 
 func (x *CompleteConversation) Reset() {
 	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2144,7 +2257,7 @@ func (x *CompleteConversation) String() string {
 func (*CompleteConversation) ProtoMessage() {}
 
 func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2157,7 +2270,7 @@ func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
 func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CompleteConversation) GetConv() []byte {
@@ -2191,7 +2304,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2203,7 +2316,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2216,7 +2329,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -2275,7 +2388,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2287,7 +2400,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2300,7 +2413,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{29}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -2445,7 +2558,14 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\tlacks_bbr\x18\x02 \x01(\bR\blacksBbr\"A\n" +
 	"\x0fReachableRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x16\n" +
-	"\x06serves\x18\x02 \x03(\tR\x06serves\"9\n" +
+	"\x06serves\x18\x02 \x03(\tR\x06serves\"S\n" +
+	"\rPeopleRequest\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
+	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x14\n" +
+	"\x05after\x18\x03 \x01(\tR\x05after\"Q\n" +
+	"\vPeopleReply\x12\x14\n" +
+	"\x05shard\x18\x01 \x01(\rR\x05shard\x12,\n" +
+	"\x06people\x18\x02 \x03(\v2\x14.parley.log.v1.LoginR\x06people\"9\n" +
 	"\vHomeRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
@@ -2549,7 +2669,7 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
 	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
 	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints\x12\x1a\n" +
-	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\xc3\r\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\x8d\x0e\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
@@ -2558,7 +2678,9 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04Home\x12\x1b.parley.link.v1.HomeRequest\x1a\x19.parley.link.v1.HomeReply\x12E\n" +
 	"\fFindBindings\x12\x1c.parley.log.v1.BindingsQuery\x1a\x17.parley.log.v1.Bindings\x12D\n" +
 	"\n" +
-	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12B\n" +
+	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12H\n" +
+	"\n" +
+	"ListPeople\x12\x1d.parley.link.v1.PeopleRequest\x1a\x1b.parley.link.v1.PeopleReply\x12B\n" +
 	"\x06SignUp\x12\x1c.parley.log.v1.SignUpRequest\x1a\x1a.parley.log.v1.SignUpReply\x12>\n" +
 	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
 	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
@@ -2590,7 +2712,7 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 30)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*ConfirmRequest)(nil),             // 0: parley.link.v1.ConfirmRequest
 	(*HeardRequest)(nil),               // 1: parley.link.v1.HeardRequest
@@ -2608,129 +2730,135 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*GreetReply)(nil),                 // 13: parley.link.v1.GreetReply
 	(*PacketLoss)(nil),                 // 14: parley.link.v1.PacketLoss
 	(*ReachableRegion)(nil),            // 15: parley.link.v1.ReachableRegion
-	(*HomeRequest)(nil),                // 16: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 17: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 18: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 19: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 20: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 21: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 22: parley.link.v1.EraseReply
-	(*RoomSignersRequest)(nil),         // 23: parley.link.v1.RoomSignersRequest
-	(*RoomSignersReply)(nil),           // 24: parley.link.v1.RoomSignersReply
-	(*ArrivedRequest)(nil),             // 25: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 26: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 27: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 28: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 29: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 30: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 31: parley.log.v1.Invitation
-	(*logpb.PositionCheck)(nil),        // 32: parley.log.v1.PositionCheck
-	(*logpb.ReplicationItem)(nil),      // 33: parley.log.v1.ReplicationItem
-	(*logpb.UserHome)(nil),             // 34: parley.log.v1.UserHome
-	(*logpb.Pos)(nil),                  // 35: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 36: parley.log.v1.Failover
-	(*logpb.Event)(nil),                // 37: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 38: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 39: parley.log.v1.Changes
-	(*logpb.BindingsQuery)(nil),        // 40: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 41: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 42: parley.log.v1.SignUpRequest
-	(*querypb.ReplicasRequest)(nil),    // 43: parley.query.v1.ReplicasRequest
-	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 45: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 46: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 47: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 48: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 49: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 50: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 51: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 52: parley.log.v1.ConversationSnapshot
-	(*querypb.ReplicasReply)(nil),      // 53: parley.query.v1.ReplicasReply
-	(*logpb.ListedRooms)(nil),          // 54: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 55: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 56: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 57: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 58: parley.query.v1.RecipientReply
+	(*PeopleRequest)(nil),              // 16: parley.link.v1.PeopleRequest
+	(*PeopleReply)(nil),                // 17: parley.link.v1.PeopleReply
+	(*HomeRequest)(nil),                // 18: parley.link.v1.HomeRequest
+	(*HomeReply)(nil),                  // 19: parley.link.v1.HomeReply
+	(*PageRequest)(nil),                // 20: parley.link.v1.PageRequest
+	(*PageReply)(nil),                  // 21: parley.link.v1.PageReply
+	(*IntroduceRequest)(nil),           // 22: parley.link.v1.IntroduceRequest
+	(*EraseRequest)(nil),               // 23: parley.link.v1.EraseRequest
+	(*EraseReply)(nil),                 // 24: parley.link.v1.EraseReply
+	(*RoomSignersRequest)(nil),         // 25: parley.link.v1.RoomSignersRequest
+	(*RoomSignersReply)(nil),           // 26: parley.link.v1.RoomSignersReply
+	(*ArrivedRequest)(nil),             // 27: parley.link.v1.ArrivedRequest
+	(*ArrivedReply)(nil),               // 28: parley.link.v1.ArrivedReply
+	(*CompleteConversation)(nil),       // 29: parley.link.v1.CompleteConversation
+	(*RelayedFrames)(nil),              // 30: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 31: parley.link.v1.EntryPoint
+	(*logpb.InvitationChange)(nil),     // 32: parley.log.v1.InvitationChange
+	(*logpb.Invitation)(nil),           // 33: parley.log.v1.Invitation
+	(*logpb.PositionCheck)(nil),        // 34: parley.log.v1.PositionCheck
+	(*logpb.ReplicationItem)(nil),      // 35: parley.log.v1.ReplicationItem
+	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
+	(*logpb.Pos)(nil),                  // 37: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 38: parley.log.v1.Failover
+	(*logpb.Login)(nil),                // 39: parley.log.v1.Login
+	(*logpb.Event)(nil),                // 40: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 41: parley.log.v1.ThreadView
+	(*logpb.Changes)(nil),              // 42: parley.log.v1.Changes
+	(*logpb.BindingsQuery)(nil),        // 43: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 44: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 45: parley.log.v1.SignUpRequest
+	(*querypb.ReplicasRequest)(nil),    // 46: parley.query.v1.ReplicasRequest
+	(*logpb.RoomsQuery)(nil),           // 47: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 48: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 49: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 50: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 51: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 52: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 53: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 54: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 55: parley.log.v1.ConversationSnapshot
+	(*querypb.ReplicasReply)(nil),      // 56: parley.query.v1.ReplicasReply
+	(*logpb.ListedRooms)(nil),          // 57: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 58: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 59: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 60: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 61: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	30, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	31, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	32, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
-	33, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	32, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
+	33, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
+	34, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
+	35, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
 	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	34, // 5: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
-	33, // 6: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	35, // 7: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	36, // 5: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
+	35, // 6: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	37, // 7: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
 	7,  // 8: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	36, // 9: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	38, // 9: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
 	15, // 10: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
 	14, // 11: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
-	35, // 12: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	35, // 13: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	35, // 14: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	35, // 15: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	35, // 16: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	35, // 17: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	37, // 18: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	38, // 19: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	39, // 20: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	34, // 21: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	27, // 22: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	35, // 23: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	29, // 24: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 25: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 26: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 27: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 28: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	16, // 29: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	40, // 30: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	41, // 31: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	42, // 32: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	18, // 33: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	20, // 34: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	25, // 35: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	43, // 36: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
-	21, // 37: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	23, // 38: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 39: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	44, // 40: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	45, // 41: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 42: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 43: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	46, // 44: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	31, // 45: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	47, // 46: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	48, // 47: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	28, // 48: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 49: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 50: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 51: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 52: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	17, // 53: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	49, // 54: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	50, // 55: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	51, // 56: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	19, // 57: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	52, // 58: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	26, // 59: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	53, // 60: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
-	22, // 61: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	24, // 62: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 63: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	54, // 64: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 65: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	55, // 66: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	55, // 67: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	56, // 68: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 69: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	57, // 70: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	58, // 71: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	28, // 72: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	49, // [49:73] is the sub-list for method output_type
-	25, // [25:49] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	39, // 12: parley.link.v1.PeopleReply.people:type_name -> parley.log.v1.Login
+	37, // 13: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	37, // 14: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	37, // 15: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	37, // 16: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	37, // 17: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	37, // 18: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	40, // 19: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	41, // 20: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	42, // 21: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	36, // 22: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	29, // 23: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	37, // 24: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	31, // 25: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 26: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 27: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 28: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 29: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	18, // 30: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	43, // 31: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	44, // 32: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	16, // 33: parley.link.v1.Region.ListPeople:input_type -> parley.link.v1.PeopleRequest
+	45, // 34: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	20, // 35: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	22, // 36: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	27, // 37: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	46, // 38: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
+	23, // 39: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	25, // 40: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 41: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	47, // 42: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	48, // 43: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 44: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 45: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	49, // 46: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	33, // 47: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	50, // 48: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	51, // 49: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	30, // 50: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 51: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 52: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 53: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 54: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	19, // 55: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	52, // 56: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	53, // 57: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	17, // 58: parley.link.v1.Region.ListPeople:output_type -> parley.link.v1.PeopleReply
+	54, // 59: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	21, // 60: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	55, // 61: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	28, // 62: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	56, // 63: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
+	24, // 64: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	26, // 65: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 66: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	57, // 67: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 68: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	58, // 69: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	58, // 70: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	59, // 71: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 72: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	60, // 73: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	61, // 74: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	30, // 75: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	51, // [51:76] is the sub-list for method output_type
+	26, // [26:51] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }
@@ -2741,15 +2869,15 @@ func file_region_link_linkpb_link_proto_init() {
 	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[12].OneofWrappers = []any{}
 	file_region_link_linkpb_link_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[18].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[19].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[20].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[21].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   30,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

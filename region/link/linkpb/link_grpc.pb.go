@@ -30,6 +30,7 @@ const (
 	Region_Home_FullMethodName            = "/parley.link.v1.Region/Home"
 	Region_FindBindings_FullMethodName    = "/parley.link.v1.Region/FindBindings"
 	Region_ServeLogin_FullMethodName      = "/parley.link.v1.Region/ServeLogin"
+	Region_ListPeople_FullMethodName      = "/parley.link.v1.Region/ListPeople"
 	Region_SignUp_FullMethodName          = "/parley.link.v1.Region/SignUp"
 	Region_Page_FullMethodName            = "/parley.link.v1.Region/Page"
 	Region_Introduce_FullMethodName       = "/parley.link.v1.Region/Introduce"
@@ -68,6 +69,8 @@ type RegionClient interface {
 	FindBindings(ctx context.Context, in *logpb.BindingsQuery, opts ...grpc.CallOption) (*logpb.Bindings, error)
 	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
 	ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error)
+	// ListPeople returns a page of the region's people, before the caller first reads its log.
+	ListPeople(ctx context.Context, in *PeopleRequest, opts ...grpc.CallOption) (*PeopleReply, error)
 	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
 	SignUp(ctx context.Context, in *logpb.SignUpRequest, opts ...grpc.CallOption) (*logpb.SignUpReply, error)
 	// Page reads events of a conversation.
@@ -195,6 +198,16 @@ func (c *regionClient) ServeLogin(ctx context.Context, in *logpb.LoginRequest, o
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.LoginReply)
 	err := c.cc.Invoke(ctx, Region_ServeLogin_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *regionClient) ListPeople(ctx context.Context, in *PeopleRequest, opts ...grpc.CallOption) (*PeopleReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PeopleReply)
+	err := c.cc.Invoke(ctx, Region_ListPeople_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -393,6 +406,8 @@ type RegionServer interface {
 	FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error)
 	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
 	ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error)
+	// ListPeople returns a page of the region's people, before the caller first reads its log.
+	ListPeople(context.Context, *PeopleRequest) (*PeopleReply, error)
 	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
 	SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error)
 	// Page reads events of a conversation.
@@ -458,6 +473,9 @@ func (UnimplementedRegionServer) FindBindings(context.Context, *logpb.BindingsQu
 }
 func (UnimplementedRegionServer) ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ServeLogin not implemented")
+}
+func (UnimplementedRegionServer) ListPeople(context.Context, *PeopleRequest) (*PeopleReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListPeople not implemented")
 }
 func (UnimplementedRegionServer) SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method SignUp not implemented")
@@ -639,6 +657,24 @@ func _Region_ServeLogin_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).ServeLogin(ctx, req.(*logpb.LoginRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Region_ListPeople_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PeopleRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionServer).ListPeople(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Region_ListPeople_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionServer).ListPeople(ctx, req.(*PeopleRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -964,6 +1000,10 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ServeLogin",
 			Handler:    _Region_ServeLogin_Handler,
+		},
+		{
+			MethodName: "ListPeople",
+			Handler:    _Region_ListPeople_Handler,
 		},
 		{
 			MethodName: "SignUp",

@@ -13,6 +13,7 @@ import { download } from './download.mjs';
 import { languageAndTime } from './language.mjs';
 import { notifications } from './notifications.mjs';
 import { profile } from './profile.mjs';
+import { connectRow } from './single_sign_on.mjs';
 import { Tabs } from '../dialogs/tabs.mjs';
 
 /** @type {Record<string, string>} */
@@ -107,6 +108,7 @@ export function me(client, onSignOut, onAccount, token, calls, onReview) {
     Network: settings.hasRegions() && [network, facts],
     Account: [
       onAccount && actionRow(t('Manage sign-in'), t('Your password, passkeys and devices.'), onAccount),
+      connectRow(token),
       client.encrypted.isAvailable && actionRow(t('Manage encryption'), t('The devices that can read your encrypted conversations.'),
         async () => (await client.encrypted.load()).screens.manage()),
       actionRow(t('Review access'), t('Your bots, and what else can reach your account.'), onReview),
