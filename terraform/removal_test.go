@@ -26,7 +26,7 @@ func TestDestroyGoesOnOnlyAfterRemoveRegion(t *testing.T) {
 	input := planned(t, open(t, "modules/region", region(t, "us-east")), "terraform_data.users").GetAttr("input")
 	require.Equal(t, "ap-south eu-west", input.GetAttr("others").AsString())
 
-	const command = " parley admin remove-region --region us-east --to "
+	const command = " sudo parley admin remove-region --region us-east --to "
 	for _, c := range []struct {
 		machines, to, want string
 		fails              bool

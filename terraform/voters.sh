@@ -67,5 +67,5 @@ await_configuration() { sleep "${REFRESH_SECONDS:-150}"; }
 # Restarts all of the region's nodes, one at a time.
 restart_nodes() {
   read_voters
-  on "${all[0]}" parley admin restart
+  on "${all[0]}" sudo parley admin restart
 }

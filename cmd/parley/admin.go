@@ -14,9 +14,10 @@ func newAdmin() *cobra.Command {
 		Short: "Inspect and manage running nodes",
 		Long: `Inspect and manage running nodes.
 
-A node on another machine requires a credential from its admin.credentials_file or
-admin.read_credentials_file. Every command with an --admin flag reads the credential from the
-PARLEY_CREDENTIAL environment variable, or from the file that PARLEY_CREDENTIAL_FILE names.`,
+On a node's machine, run commands with sudo, or as the user who runs the node. They then find the
+node's own credential. Other users and machines need a credential from admin.credentials_file or
+admin.read_credentials_file. Every command with an --admin flag reads it from the PARLEY_CREDENTIAL
+environment variable, or from the file that PARLEY_CREDENTIAL_FILE names.`,
 		Example: `  parley admin locate --user bob
   parley admin voters --admin http://127.0.0.1:9081
   parley admin wan --from us-east --to eu-west --cut`,

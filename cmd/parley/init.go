@@ -251,7 +251,7 @@ func initSteps(parley string, r *setup.Result) string {
 				first.Edge.Advertise, parley, shellPath(first.Path(first.Auth.Keys[0].SecretFile))))
 	case first.Model == nil && !slices.ContainsFunc(r.Nodes, func(n *setup.Node) bool { return !n.IsNew }):
 		s.run("Print a link that creates the first administrator"+where+", and open it",
-			onNode+" admin setup-link"+adminFlag(first))
+			asOwner(first, onNode)+" admin setup-link"+adminFlag(first))
 	}
 
 	return s.String()
@@ -340,6 +340,14 @@ func editedFiles(e setup.Edit) string {
 		text += " (here and where it is installed)"
 	}
 	return text
+}
+
+// asOwner returns a command that can read a node's credential.
+func asOwner(n *setup.Node, command string) string {
+	if n.IsPackaged() {
+		return "sudo " + command
+	}
+	return command
 }
 
 // adminFlag returns the flag that sends a command to a node, unless the default does.

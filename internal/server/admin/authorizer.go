@@ -1,10 +1,13 @@
 package admin
 
 import (
+	"crypto/subtle"
+	"fmt"
 	"log/slog"
 	"net"
 	"net/http"
 	"net/netip"
+	"net/url"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -16,12 +19,15 @@ import (
 )
 
 // Rules decide which requests an admin listener serves. They are immutable: a reload creates new ones. The zero value
-// allows only requests from the node's own machine.
+// allows only the openPaths, and only from the node's own machine.
 type Rules struct {
 	credentials []credential
 	hosts       []string // host names of the listener, besides addresses and local names
 	open        bool     // accessible to other machines without a credential
 }
+
+// openPaths need no credential on the node's own machine. They describe nodes and latencies, and no user or room.
+var openPaths = []string{statusRoute.path, regionsRoute.path, processesRoute.path, measurementsRoute.path, ReportPath}
 
 // NewRules returns the rules of a configuration. It logs a warning if they protect nothing, and for each credential
 // that looks commented out. Released binaries accept those, so they stay valid.
@@ -42,14 +48,15 @@ func NewRules(c *config.Config, credentials Credentials, log *slog.Logger) *Rule
 // Authorizer is a handler that enforces Rules, and logs the commands that are audited.
 type Authorizer struct {
 	next     http.Handler
+	own      OwnCredential
 	log      *slog.Logger
 	rules    atomic.Pointer[Rules]
 	logLimit *rate.Limiter // for the log lines about rejected requests
 }
 
-// NewAuthorizer returns a handler that passes the requests that the rules allow to next.
-func NewAuthorizer(next http.Handler, rules *Rules, log *slog.Logger) *Authorizer {
-	a := &Authorizer{next: next, log: log, logLimit: rate.NewLimiter(1, 10)}
+// NewAuthorizer returns a handler that passes the requests that the rules allow to next, and those that have own.
+func NewAuthorizer(next http.Handler, own OwnCredential, rules *Rules, log *slog.Logger) *Authorizer {
+	a := &Authorizer{next: next, own: own, log: log, logLimit: rate.NewLimiter(1, 10)}
 	a.SetRules(rules)
 	return a
 }
@@ -70,7 +77,11 @@ func (a *Authorizer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	name, readOnly, status, problem := rules.identify(r)
+	if fromLoopback(r) && !rules.mayBeRebound(r) {
+		w.Header().Set(ownCredentialHeader, url.PathEscape(a.own.path))
+	}
+
+	name, readOnly, status, problem := rules.identify(r, a.own)
 	if problem != "" {
 		a.reject(w, r, name, status, problem)
 		return
@@ -118,11 +129,16 @@ const (
 	//nolint:gosec // a message
 	readOnlyCredential = "this credential is read-only: want one from admin.credentials_file"
 	missingCredential  = "missing credential: set PARLEY_CREDENTIAL_FILE to the file that contains it"
+	//nolint:gosec // a message
+	unreadableCredential = "this command needs the node's credential: run it on the node's machine, with sudo or as " +
+		"the owner of %s, or set PARLEY_CREDENTIAL_FILE"
 )
 
 // identify returns the name of a request's sender, and whether their credential is read-only. If the request is
 // rejected, it returns the status and the reason.
-func (rules *Rules) identify(r *http.Request) (caller string, readOnly bool, status int, problem string) {
+func (rules *Rules) identify(
+	r *http.Request, own OwnCredential,
+) (caller string, readOnly bool, status int, problem string) {
 	secret, found := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	// A browser adds a password to later requests by itself, whichever page causes them. So it opens only the report.
 	if _, password, ok := r.BasicAuth(); ok && r.URL.Path == ReportPath {
@@ -141,14 +157,18 @@ func (rules *Rules) identify(r *http.Request) (caller string, readOnly bool, sta
 	}
 
 	switch {
+	case found && secret != "" && subtle.ConstantTimeCompare(own.secret, []byte(secret)) == 1:
+		return ownCredentialName, false, 0, ""
 	case rules.mayBeRebound(r):
 		return "", false, http.StatusForbidden, wrongHost
 	case found && len(rules.credentials) > 0: // even on loopback, so that a wrong credential is noticed there
 		return "", false, http.StatusUnauthorized, unknown
-	case fromLoopback(r):
-		return "loopback", false, 0, ""
 	case rules.open:
 		return "anybody", false, 0, ""
+	case fromLoopback(r) && slices.Contains(openPaths, r.URL.Path):
+		return "anybody", true, 0, ""
+	case fromLoopback(r) && own.path != "":
+		return "", false, http.StatusUnauthorized, fmt.Sprintf(unreadableCredential, own.path)
 	case found:
 		return "", false, http.StatusUnauthorized, unknown
 	}

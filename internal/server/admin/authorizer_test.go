@@ -27,8 +27,8 @@ func operatorFiles(t *testing.T) (all, read string) {
 	return all, read
 }
 
-// On loopback everything works without a credential, except for a web page with a host name of its own. Other
-// machines need a credential for everything but the metrics, and a read-only one allows no changes.
+// Loopback needs no credential for status and the SLO report, except for a web page with a host name of its own. Other
+// machines need one for everything but the metrics, and a read-only one allows no changes.
 func TestAdminAsksForACredential(t *testing.T) {
 	const loopback, remote, rebound = "127.0.0.1:5", "192.0.2.9:5", "page.example.net:9080"
 	all, read := operatorFiles(t)
@@ -38,20 +38,28 @@ func TestAdminAsksForACredential(t *testing.T) {
 	require.NoError(t, err)
 	closed := &Rules{credentials: append(operators, readers...), hosts: []string{"node1.example.net"}}
 	local, open := &Rules{}, &Rules{open: true}
+	ownSecret := strings.Repeat("o", minCredential)
+	own := OwnCredential{path: "/var/lib/parley/admin.credential", secret: []byte(ownSecret)}
 	for _, c := range []struct {
 		rules                                *Rules
 		from, host, secret, action, question string
 		status                               int
 	}{
-		{local, loopback, "127.0.0.1:9080", "", "/revoke", "{}", 200},
-		{local, loopback, "127.0.0.1:9080", adminSecret, "/revoke", "{}", 200}, // a credential of another node
-		{local, loopback, "localhost:9080", "", "/revoke", "{}", 200},
+		{local, loopback, "127.0.0.1:9080", "", "/revoke", "{}", 401},
+		{local, loopback, "127.0.0.1:9080", "", "/export", "{}", 401},
+		{local, loopback, "127.0.0.1:9080", "", "/users", "{}", 401},
+		{local, loopback, "127.0.0.1:9080", "", "/debug/pprof/heap", "", 401},
+		{local, loopback, "127.0.0.1:9080", "", "/slo", "{}", 200},
+		{local, loopback, "127.0.0.1:9080", adminSecret, "/revoke", "{}", 401}, // a credential of another node
+		{local, loopback, "127.0.0.1:9080", adminSecret, "/status", "{}", 200},
+		{local, loopback, "localhost:9080", ownSecret, "/revoke", "{}", 200},
+		{closed, loopback, "localhost:9080", ownSecret, "/revoke", "{}", 200},
 		{local, "[::1]:5", "[::1]:9080", "", "/status", "{}", 200},
 		{local, loopback, "node1:9080", "", "/status", "{}", 200},
 		{local, loopback, rebound, "", "/status", "{}", 403},
 		{local, loopback, rebound, "", "/metrics", "", 403},
 		{local, remote, "192.0.2.1:9080", "", "/status", "{}", 401},
-		{closed, loopback, "node1.example.net", "", "/revoke", "{}", 200},
+		{closed, loopback, "node1.example.net", "", "/status", "{}", 200},
 		{closed, loopback, rebound, adminSecret, "/revoke", "{}", 200},
 		{closed, remote, "192.0.2.1:9080", "", "/status", "{}", 401},
 		{closed, remote, "192.0.2.1:9080", adminSecret + "a", "/status", "{}", 401},
@@ -87,7 +95,7 @@ func TestAdminAsksForACredential(t *testing.T) {
 		a := NewAuthorizer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 			request, err := io.ReadAll(r.Body)
 			served = err == nil && string(request) == c.question
-		}), c.rules, slog.New(slog.DiscardHandler))
+		}), own, c.rules, slog.New(slog.DiscardHandler))
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, c.action, strings.NewReader(c.question))
 		r.RemoteAddr, r.Host = c.from, c.host
 		if c.secret != "" {
@@ -106,7 +114,7 @@ func TestAdminAsksForACredential(t *testing.T) {
 func TestOpenAdminListenerNamesTheSettingToAdd(t *testing.T) {
 	var log bytes.Buffer
 	c := &config.Config{Admin: config.Admin{Listen: ":9080", Insecure: true}}
-	a := NewAuthorizer(http.NotFoundHandler(), NewRules(c, Credentials{}, slog.New(slog.NewTextHandler(&log, nil))), slog.New(slog.DiscardHandler))
+	a := NewAuthorizer(http.NotFoundHandler(), OwnCredential{}, NewRules(c, Credentials{}, slog.New(slog.NewTextHandler(&log, nil))), slog.New(slog.DiscardHandler))
 	require.Contains(t, log.String(), "level=WARN")
 	require.Contains(t, log.String(), "set admin.credentials_file")
 	for origin, status := range map[string]int{"": 404, "http://page.example.net:9080": 403} {
@@ -143,7 +151,7 @@ func TestAuditLogSaysWhoChangedWhat(t *testing.T) {
 	operators, err := readCredentials(all, false)
 	require.NoError(t, err)
 	quiet := &slog.HandlerOptions{Level: slog.LevelError}
-	a := NewAuthorizer(mux, &Rules{credentials: operators}, slog.New(slog.NewTextHandler(&log, quiet)))
+	a := NewAuthorizer(mux, OwnCredential{}, &Rules{credentials: operators}, slog.New(slog.NewTextHandler(&log, quiet)))
 	for action, want := range map[string]string{
 		"/revoke": `level=INFO msg=audit who=ann from=192.0.2.1:1234 action=/revoke question="{\"user\":\"bob\"}" status=422 result="user: unknown"`,
 		"/move":   `status=200 result=moved`,

@@ -11,13 +11,14 @@ import (
 	"net"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/escape"
 )
 
-// Client calls the admin API of a node. It sends the credential in the environment, if there is one.
+// Client calls the admin API of a node. It sends the credential in the environment, or else a local node's own.
 type Client struct {
 	URL  string       // of the node's admin listener
 	HTTP *http.Client // nil for one that connects directly
@@ -101,7 +102,19 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 		return nil, fmt.Errorf("--admin %s: %w", c.URL, ErrInvalidURL)
 	}
 
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base.JoinPath(r.path).String(), body)
+	secret, err := credentialFromEnvironment()
+	if err != nil {
+		return nil, err
+	}
+	if secret == "" && !slices.Contains(openPaths, r.path) {
+		var address string
+		secret, address = c.findOwnCredential(ctx, base)
+		base.Host = cmp.Or(address, base.Host)
+	}
+
+	path, query, _ := strings.Cut(r.path, "?")
+	base.RawQuery = query
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base.JoinPath(path).String(), body)
 	if err != nil {
 		return nil, err
 	}
@@ -110,16 +123,11 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	if c.IsExact {
 		request.Header.Set(exactUserHeader, "true")
 	}
-
-	secret, err := credentialFromEnvironment()
-	if err != nil {
-		return nil, err
-	}
 	if secret != "" {
 		request.Header.Set("Authorization", "Bearer "+secret)
 	}
 
-	response, err := cmp.Or(c.HTTP, directClient).Do(request)
+	response, err := c.httpClient().Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
 	}
@@ -136,6 +144,8 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	text, err := io.ReadAll(io.LimitReader(response.Body, 4096))
 	return nil, errors.Join(err, response.Body.Close(), c.explain(r, response, strings.TrimSpace(string(text))))
 }
+
+func (c *Client) httpClient() *http.Client { return cmp.Or(c.HTTP, directClient) }
 
 // explain returns the error for the body of a failed response. It recognizes requests that went to the wrong port, and
 // names any server that may not be a node.

@@ -12,6 +12,7 @@
 //     request with an unknown field, so a new request field must be omitempty.
 //   - Every operator passes the Authorizer. A read-only credential is accepted only if the route's guard says that the
 //     request changes nothing and reads no messages. Profiles need a full credential, and /metrics needs none.
+//     The node's own machine needs none for status and the SLO report, and finds one by itself: see own_credential.go.
 //   - An administrator's role is checked with each request. Package edge authenticates them.
 //   - Every route declares its limits on administrators, and route.serve enforces them before the handler runs.
 //     It never corrects the field "user", and refuses a name that exists only in another case.

@@ -154,7 +154,7 @@ func (b *localNodes) writeProfiles(ctx context.Context, dir string, d time.Durat
 	var recording errgroup.Group
 	for i, url := range b.admins {
 		recording.Go(func() error {
-			profile, err := download(ctx, fmt.Sprintf("%s/debug/pprof/profile?seconds=%.0f", url, max(d.Seconds(), 1)))
+			profile, err := (&admin.Client{URL: url}).CPUProfile(ctx, d)
 			if err != nil {
 				return err
 			}
