@@ -17,7 +17,7 @@ import (
 
 // ServeOptions configure Serve.
 type ServeOptions struct {
-	Stdout   io.Writer // gets a line when the node serves clients, and the setup link of a new installation
+	Stdout   io.Writer // gets a line when the node serves clients, and a hint in a new installation
 	Stderr   io.Writer // gets the node's logging
 	Verbose  bool      // log at debug level, whatever log.level is
 	Recovery Recovery
@@ -103,7 +103,7 @@ func Serve(ctx context.Context, cfg *config.Config, opts ServeOptions) (err erro
 	}
 	_, _ = fmt.Fprintf(opts.Stdout, "%s serves %s at %s\n", cfg.Node, cfg.Region, n.url) // nobody may be reading
 	systemd.NotifyStarted(log.Logger, "Serving clients")
-	n.background.run(func(ctx context.Context) { n.printSetupLink(ctx, opts.Stdout) })
+	n.background.run(func(ctx context.Context) { n.printSetupHint(ctx, opts.Stdout) })
 	r.isStarted = true
 	if reloaded {
 		r.reload()

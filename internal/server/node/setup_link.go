@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -24,13 +25,25 @@ func (n *Node) SetupLink(ctx context.Context) (string, error) {
 	}
 }
 
-// printSetupLink prints the link that creates the first administrator, if the installation needs one. It is a secret,
-// so it stays out of the node's logging.
-func (n *Node) printSetupLink(ctx context.Context, w io.Writer) {
-	if link, _ := n.SetupLink(ctx); link != "" {
-		_, _ = fmt.Fprintf(w, "To create the first administrator, open %s\n", link) // the reader may have left
-		if warning := n.loaded.acme.Warning(); warning != "" {
-			_, _ = fmt.Fprintf(w, "Warning: %s\n", warning)
-		}
+// printSetupHint says how to create the first administrator, if the installation needs one. It prints no link, because
+// service managers and container runtimes log a node's output.
+func (n *Node) printSetupHint(ctx context.Context, w io.Writer) {
+	if !n.edge.HasAccounts() {
+		return
 	}
+
+	var administrators []string
+	err := retry.Until(ctx, func() (isDone bool, err error) {
+		administrators, err = n.region.Logins.Administrators(ctx)
+		return err == nil, err
+	})
+	if err != nil || len(administrators) > 0 {
+		return
+	}
+
+	command := "parley admin setup-link"
+	if url := admin.LocalURL(n.listeners.Admin.Addr().String()); url != admin.DefaultURL {
+		command += " --admin " + url
+	}
+	_, _ = fmt.Fprintf(w, "To create the first administrator, run %s\n", command) // the reader may have left
 }

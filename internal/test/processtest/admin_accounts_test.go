@@ -37,8 +37,9 @@ func TestOperatorsManageTheAdministratorsOfANewInstallation(t *testing.T) {
 	b.output(fmt.Sprint("./parley init --out trial us-east=127.0.0.1:", b.port))
 	node := b.launch("./parley serve --config trial/us-east-1/parley.yaml")
 	awaitServing(t, node)
-	setup, err := node.readLine("To create the first administrator, open ")
+	hint, err := node.readLine("To create the first administrator, run ")
 	require.NoError(t, err)
+	setup := strings.TrimSpace(b.output("./" + hint))
 
 	admin := func(line string) result {
 		return parley(t, strings.Fields(fmt.Sprintf("admin --admin http://127.0.0.1:%d %s", b.port+1000, line))...)
