@@ -68,9 +68,8 @@ func (r *reader) check(c *Config) {
 	r.checkOIDC(c)
 	r.checkAccounts(c)
 
-	u, err := url.Parse(c.Store.URL)
-	if c.Store.URL != "" && (err != nil || (u.Scheme != "postgres" && u.Scheme != "postgresql")) {
-		r.fail("store.url", "want a URL such as postgres://parley@db.example.net/parley")
+	if err := CheckDatabaseURL(c.Store.URL); c.Store.URL != "" && err != nil {
+		r.fail("store.url", "%v", err)
 	}
 
 	r.checkBackup(c)

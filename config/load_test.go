@@ -67,7 +67,7 @@ metrics: { listen: ":9082" }
 peer:   { listen: ":7946", advertise: "10.0.0.1:7946", tls: { ca_file: ca.pem, cert_file: n.pem, key_file: n.key } }
 gossip: { listen: ":7947", advertise: "10.0.0.1:7947", join: ["10.0.0.2:7947"], key_file: gossip.key }
 log:    { voters: [us-east-1, us-east-2, us-east-3], shards: 8, replicas: 3, replace_after: 1h, election_timeout: 2s, keep: 336h, purge_within: 72h, finalize_after: 1h, format: json, level: warn }
-store:  { url: "postgres://parley@db.example.net/parley", unflushed_bytes: 5000000 }
+store:  { url: "postgres://parley@db.example.net/parley?sslmode=verify-full", unflushed_bytes: 5000000 }
 recover: { node: us-east-2, backup: old, allow_empty_shards: true, lost_voters: [us-east-3] }
 files: { to: files, file_bytes: 1000, user_bytes: 3000000, types: ["image/*", application/pdf], copy_bytes: 2000000, cdn_url: "https://files.example.net" }
 backup: { to: "s3://backups/us-east", every: 6h, keep: 48h, endpoint: "https://s3.example.net", credentials_file: s3 }
@@ -112,7 +112,7 @@ func TestEveryKey(t *testing.T) {
 		},
 		Gossip:  Gossip{Listen: ":7947", Advertise: "10.0.0.1:7947", Join: []string{"10.0.0.2:7947"}, KeyFile: at("gossip.key")},
 		Log:     Log{Voters: []string{"us-east-1", "us-east-2", "us-east-3"}, Shards: 8, Replicas: 3, ReplaceAfter: time.Hour, ElectionTimeout: 2 * time.Second, Keep: 14 * 24 * time.Hour, PurgeWithin: 72 * time.Hour, FinalizeAfter: time.Hour, Format: LogJSON, Level: "warn"},
-		Store:   Store{URL: "postgres://parley@db.example.net/parley", UnflushedBytes: 5_000_000},
+		Store:   Store{URL: "postgres://parley@db.example.net/parley?sslmode=verify-full", UnflushedBytes: 5_000_000},
 		Backup:  Backup{To: "s3://backups/us-east", Every: 6 * time.Hour, Keep: 48 * time.Hour, Endpoint: "https://s3.example.net", CredentialsFile: at("s3")},
 		Export:  []ExportTarget{{Name: "data", URL: "kafkas://parley@a.example.net:9093,b.example.net:9093", Topic: "chat", SASL: "plain", SecretFile: at("kafka"), CAFile: at("kafka.pem")}},
 		Standby: "eu-west", StandbyAfter: 20 * time.Second, Detours: Detours{Via: []string{"us-east"}},

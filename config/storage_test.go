@@ -16,15 +16,15 @@ zones: { eu: [eu-west, eu-central], ie: [eu-west], us: [us-east] }
 func TestRegionHoldsOnlyZonesThatContainAllItsStorage(t *testing.T) {
 	for text, want := range map[string][]string{
 		"": {"eu", "ie"}, // files are in data_dir
-		`store: { url: "postgres://db/parley", zone: eu-west }`: {"eu", "ie"},
-		`store: { url: "postgres://db/parley", zone: ie }`:      {"eu", "ie"},
-		`store: { url: "postgres://db/parley", zone: eu }`:      {"eu"},
-		`store: { url: "postgres://db/parley" }`:                nil,
-		`files: { to: /shared, zone: eu-central }`:              {"eu"},
-		`files: { to: /shared }`:                                nil,
-		`files: { to: /shared, file_bytes: 0 }`:                 {"eu", "ie"},
-		`backup: { to: "s3://backups", zone: us }`:              nil,
-		`export: [ { name: a, url: "amqps://mq", queue: q } ]`:  nil,
+		`store: { url: "postgres://db/parley?sslmode=require", zone: eu-west }`: {"eu", "ie"},
+		`store: { url: "postgres://db/parley?sslmode=require", zone: ie }`:      {"eu", "ie"},
+		`store: { url: "postgres://db/parley?sslmode=require", zone: eu }`:      {"eu"},
+		`store: { url: "postgres://db/parley?sslmode=require" }`:                nil,
+		`files: { to: /shared, zone: eu-central }`:                              {"eu"},
+		`files: { to: /shared }`:                                                nil,
+		`files: { to: /shared, file_bytes: 0 }`:                                 {"eu", "ie"},
+		`backup: { to: "s3://backups", zone: us }`:                              nil,
+		`export: [ { name: a, url: "amqps://mq", queue: q } ]`:                  nil,
 	} {
 		c, _, err := load(t, nestedZones+text)
 		require.NoError(t, err, text)
@@ -35,7 +35,7 @@ func TestRegionHoldsOnlyZonesThatContainAllItsStorage(t *testing.T) {
 func TestStorageDeclaresAKnownZone(t *testing.T) {
 	const known = "is located, one of eu, eu-central, eu-west, ie, us, us-east"
 	for text, want := range map[string]string{
-		`store: { url: "postgres://db/parley", zone: EU }`:                 `store.zone: "EU": want the zone or region where the database ` + known,
+		`store: { url: "postgres://db/parley?sslmode=require", zone: EU }`: `store.zone: "EU": want the zone or region where the database ` + known,
 		`files: { zone: mars }`:                                            `files.zone: "mars": want the zone or region where the file storage ` + known,
 		`backup: { to: /backups, zone: mars }`:                             `backup.zone: "mars"`,
 		`export: [ { name: a, url: "amqps://mq", queue: q, zone: mars } ]`: `export[0].zone: "mars"`,

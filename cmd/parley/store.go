@@ -20,7 +20,7 @@ func newStore() *cobra.Command {
 	c := &cobra.Command{
 		Use:     "store",
 		Short:   "Manage the history database",
-		Example: "  parley store migrate --store postgres://parley@db.example.net/parley",
+		Example: "  parley store migrate --store 'postgres://parley@db.example.net/parley?sslmode=verify-full'",
 		Args:    cobra.NoArgs,
 	}
 	c.AddCommand(newStoreMigrate())
@@ -54,11 +54,11 @@ The command warns if the database may store a zone's rows outside that zone. It 
 --config and --zone, and those of the pinned rooms in the database. It also warns if a region has too
 few CockroachDB nodes for its replicas, if the database's statistics may contain message text or other
 content, or if CockroachDB's are missing or empty. Warnings do not affect the exit status.`,
-		Example: `  parley store migrate --store postgres://parley@db.example.net/parley
+		Example: `  parley store migrate --store 'postgres://parley@db.example.net/parley?sslmode=verify-full'
   parley store migrate --config /etc/parley/parley.yaml
-  parley store migrate --store postgres://parley@db.example.net:26257/parley \
+  parley store migrate --store 'postgres://parley@db.example.net:26257/parley?sslmode=verify-full' \
     --region us-east,eu-west,ap-south --survive region
-  parley store migrate --store postgres://parley@db.example.net:26257/parley --zone eu=eu-west,eu-central`,
+  parley store migrate --store 'postgres://parley@db.example.net:26257/parley?sslmode=verify-full' --zone eu=eu-west,eu-central`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			for _, name := range regions.Names {
@@ -81,6 +81,9 @@ content, or if CockroachDB's are missing or empty. Warnings do not affect the ex
 			if url == "" {
 				return usagef(`required flag(s) "store" not set: ` +
 					"set --store, PARLEY_STORE_URL, or store.url in --config")
+			}
+			if err := config.CheckDatabaseURL(url); err != nil {
+				return fmt.Errorf("store: %w", err)
 			}
 			zones, warnings, err := declaredZones(zoneFlags, cfg, url)
 			if err != nil {

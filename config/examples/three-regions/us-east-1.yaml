@@ -30,7 +30,7 @@ log:                          # the commit log; applies only to the first start
   voters: [us-east-1, us-east-2, us-east-3]
   shards: 4                   # the same in all regions
 
-# store: { url: "postgres://parley@db.example.net/parley" }     # see docs/operate/databases.md
+# store: { url: "postgres://parley@db.example.net/parley?sslmode=verify-full" }     # see docs/operate/databases.md
 
 links:                        # nodes in other regions, tried in order
   eu-west: ["10.2.0.1:7946", "10.2.0.2:7946", "10.2.0.3:7946"]

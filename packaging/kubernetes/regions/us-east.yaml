@@ -11,7 +11,7 @@ memoryMiB: 8192
 disk: { size: 500Gi, storageClass: gp3 }
 config:
   edge: { compression: true }
-  store: { url: "postgres://parley@db.us-east.example.net/parley" }
+  store: { url: "postgres://parley@db.us-east.example.net/parley?sslmode=verify-full" }
 env:
   - { name: PGPASSWORD, valueFrom: { secretKeyRef: { name: us-east-database, key: password } } }
 

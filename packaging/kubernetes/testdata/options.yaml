@@ -3,7 +3,7 @@ region: us-east
 url: https://us-east.example.net:8443
 image: { repository: parley, digest: "sha256:0123456789abcdef0123456789abcdef0123456789abcdef0123456789abcdef" }
 links: { eu-west: ["peers.eu-west.example.net:7946"] }
-config: { store: { url: "postgres://parley@db/parley" } }
+config: { store: { url: "postgres://parley@db/parley?sslmode=require" } }
 clients: { type: ClusterIP }
 peers: { type: NodePort }
 ingress: { enabled: true, className: public, annotations: { example.net/backend: HTTPS } }
