@@ -44,6 +44,7 @@ var fixed = []string{"manifest.webmanifest", "reload.js", "worker.js"}
 // doesn't either.
 var lazyFolders = []string{
 	clientFolder + "e2e",
+	clientFolder + "media",
 	pageFolder + "js/account",
 	pageFolder + "js/activity",
 	pageFolder + "js/admin",
@@ -52,7 +53,6 @@ var lazyFolders = []string{
 	pageFolder + "js/dialogs",
 	pageFolder + "js/direct",
 	pageFolder + "js/e2e",
-	pageFolder + "js/media",
 	pageFolder + "js/panel",
 	pageFolder + "js/peer",
 	pageFolder + "js/settings",

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { withoutLocation } from '../static/js/media/location.mjs';
+import { withoutLocation } from '../../client/js/media/location.mjs';
 import { Files } from '../static/js/state/files.mjs';
 
 const sample = (name) => readFileSync(new URL(`../../../region/files/testdata/${name}`, import.meta.url));
