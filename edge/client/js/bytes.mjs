@@ -1,4 +1,4 @@
-// UTF-8 and base64 without TextEncoder and btoa, which React Native doesn't have on every engine.
+// Bytes without TextEncoder, btoa and Blob.arrayBuffer, which React Native doesn't have on every engine.
 
 const DIGITS = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/';
 
@@ -19,5 +19,21 @@ export function base64Of(text) {
   return utf8Of(text).replace(/[^]{1,3}/g, (bytes) => {
     const bits = (bytes.charCodeAt(0) << 16) | (bytes.charCodeAt(1) << 8) | bytes.charCodeAt(2);
     return [18, 12, 6, 0].map((shift, i) => (i <= bytes.length ? DIGITS[(bits >> shift) & 63] : '=')).join('');
+  });
+}
+
+/**
+ * Returns the content of a Blob.
+ * @param {Blob} blob
+ * @returns {Promise<Uint8Array>}
+ */
+export async function readBytes(blob) {
+  if (blob.arrayBuffer) return new Uint8Array(await blob.arrayBuffer());
+
+  return new Promise((resolve, reject) => {
+    const reader = new FileReader();
+    reader.onload = () => resolve(new Uint8Array(/** @type {ArrayBuffer} */ (reader.result)));
+    reader.onerror = () => reject(reader.error);
+    reader.readAsArrayBuffer(blob);
   });
 }

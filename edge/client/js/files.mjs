@@ -3,6 +3,7 @@
 import { reasonOf, throwIfAborted } from './abort.mjs';
 import { RequestError } from './connection.mjs';
 import { credentialsFor, isCookie } from './cookie.mjs';
+import { locationPatches, patched } from './media/location.mjs';
 import { FETCH_CHUNK, Upload } from './uploads.mjs';
 
 /** @import { UploadOptions } from './index.d.ts' */
@@ -15,7 +16,7 @@ const RETRY_AFTER = 1000; // ms
  * @property {string} method
  * @property {string} url the path and query
  * @property {Record<string, string>} [headers]
- * @property {Blob} [body]
+ * @property {Blob | Uint8Array} [body]
  * @property {AbortSignal} [signal]
  * @property {string} [credentials] "omit" overrides those of the token
  * @property {number} [patience] the ms to wait for the response
@@ -71,7 +72,8 @@ export class Files {
    * @param {Promise<never>} stopped cancels the transfer when it rejects
    * @returns {Promise<{id: string}>}
    */
-  async #transfer(blob, { conv, name, onProgress }, stopped) {
+  async #transfer(blob, { conv, name, onProgress, keepLocation }, stopped) {
+    const patches = keepLocation ? [] : await Promise.race([stopped, locationPatches(blob)]);
     /** @type {Answer | undefined} */
     let latest;
     /** @type {any} */
@@ -81,7 +83,9 @@ export class Files {
       token: this.#client.connection.token, // #send adds the current one
       base: () => '',
       put: async (/** @type {Request} */ request) => {
-        latest = await this.#send(request);
+        const offset = Number(request.headers?.['Upload-Offset']);
+        const body = request.body && await patched(/** @type {Blob} */ (request.body), offset, patches);
+        latest = await this.#send({ ...request, body });
         // Repeating is useless if the region stores no files, or the user isn't in the room.
         if (latest.status === 501 || (latest.status === 404 && request.method === 'POST')) latest.status = 400;
         return latest;

@@ -66,6 +66,8 @@ export interface UploadOptions {
   conv?: string;
   /** The file's name, if it isn't that of a `File`. */
   name?: string;
+  /** Keeps the location in a photo or video. By default, it is removed. */
+  keepLocation?: boolean;
   /** Cancels the upload. */
   signal?: AbortSignal;
   /** Receives the number of bytes that the server has. */

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
-import { withoutLocation } from '../../client/js/media/location.mjs';
+import { locationPatches, patched, withoutLocation } from '../../client/js/media/location.mjs';
+import { startApp } from './app.mjs';
 import { Files } from '../static/js/state/files.mjs';
 
 const sample = (name) => readFileSync(new URL(`../../../region/files/testdata/${name}`, import.meta.url));
@@ -158,4 +159,30 @@ test('a file that can’t be checked for a location isn’t uploaded', async () 
   await upload.ended;
   assert.deepEqual([upload.state, bodies], ['failed', []]);
   assert.equal(upload.problem, 'Couldn’t read this file. Attach it again.');
+});
+
+test('the parts of an upload add up to the file without its location, wherever they end', async () => {
+  for (const name of ['located.jpg', 'located.mp4']) {
+    const file = new Blob([sample(name)]);
+    const patches = await locationPatches(file);
+    const parts = [];
+    for (let at = 0; at < file.size; at += 97) parts.push(await patched(file.slice(at, at + 97), at, patches));
+    assert.deepEqual(Buffer.from(await new Blob(parts).arrayBuffer()), await stripped(sample(name)), name);
+  }
+});
+
+test('an app uploads a location only if it asks to', async () => {
+  const photo = sample('located.jpg');
+  const { client, env, online } = await startApp();
+  await online();
+  let received;
+  env.fetch = async (_, { body }) => {
+    if (body) received = Buffer.from(await new Blob([body]).arrayBuffer());
+    return new Response('', { status: 201, headers: { Location: '/v1/files/us.1', 'Upload-Offset': String(photo.length) } });
+  };
+
+  await client.upload(new Blob([photo]));
+  assert.deepEqual(received, await stripped(photo));
+  await client.upload(new Blob([photo]), { keepLocation: true });
+  assert.deepEqual(received, photo);
 });

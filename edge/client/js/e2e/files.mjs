@@ -1,5 +1,6 @@
 // Files: each is an age stream to an identity of its own, which travels in the message.
 
+import { withoutLocation } from '../media/location.mjs';
 import { EncryptionError } from './errors.mjs';
 import { decrypterWith, encrypterTo, newIdentity } from './primitives.mjs';
 
@@ -22,8 +23,9 @@ export const encryptedSize = (size) => HEADER_BYTES + size + TAG_BYTES * Math.ma
  * @returns {Promise<{identity: string, stream: ReadableStream<Uint8Array>}>}
  */
 export async function encryptFile(source) {
+  const content = source instanceof Blob ? await withoutLocation(source) : source;
   const { identity, recipient } = await newIdentity();
-  return { identity, stream: await encrypterTo([recipient]).encrypt(streamOf(source)) };
+  return { identity, stream: await encrypterTo([recipient]).encrypt(streamOf(content)) };
 }
 
 /**

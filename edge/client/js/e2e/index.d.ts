@@ -369,7 +369,10 @@ export function attach(client: Client, store: Store): Promise<Encryption>;
 /** Reports whether a conversation is encrypted. Its ID says so, which no server can change. */
 export function isEncrypted(conv: string): boolean;
 
-/** Encrypts a file with a new key. Upload it with the name `encrypted` and the type `application/octet-stream`. */
+/**
+ * Encrypts a file with a new key. Upload it with the name `encrypted` and the type `application/octet-stream`. A photo or
+ * video in a `Blob` loses its location. To keep that, pass the Blob's `stream()`.
+ */
 export function encryptFile(
   source: ReadableStream<Uint8Array> | Blob): Promise<{ identity: string; stream: ReadableStream<Uint8Array> }>;
 

@@ -4,10 +4,16 @@
 // the orientation, color profile and HDR data stay. Metadata is found by its own signatures instead of through each
 // container, which also covers what is nested: the second image of a portrait, or the video of a motion photo.
 
+import { readBytes } from '../bytes.mjs';
+
+/** @typedef {{start: number, bytes: Uint8Array}} Patch what replaces a part of a file */
+
 /** How much of a file shows its format. */
 const HEAD_BYTES = 16;
 /** How much of a WebM or Matroska file is searched for tags. */
 const TAG_BYTES = 64 * 1024;
+/** How many bytes become text in one call. React Native has no TextDecoder. */
+const TEXT_BYTES = 8 * 1024;
 
 // These limits are beyond real metadata. They keep a damaged file from freezing the page or losing its pixels.
 const MAX_BOXES = 10_000; // at the top level of a movie
@@ -56,39 +62,70 @@ const SPACE = 0x20;
  * @returns {Promise<Blob>}
  */
 export async function withoutLocation(file) {
-  const head = String.fromCharCode(...await read(file, 0, HEAD_BYTES));
   const parts = [];
   let copied = 0;
-  for await (const [start, end] of metadataRanges(file, head)) {
-    const bytes = await read(file, start, end);
-    if (!(head.startsWith(PNG) ? scrubPNG(bytes) : scrub(bytes))) continue;
-    parts.push(file.slice(copied, start), bytes);
+  for (const { start, bytes } of await locationPatches(file)) {
+    parts.push(file.slice(copied, start), /** @type {BlobPart} */ (bytes));
     copied = start + bytes.length;
   }
   return parts.length > 0 ? new Blob([...parts, file.slice(copied)], { type: file.type }) : file;
 }
 
 /**
- * Yields the start and end of each part of a file that may have metadata. A video's frames are never read.
+ * Returns the patches that remove a file's location, in order.
+ * @param {Blob} file
+ * @returns {Promise<Patch[]>}
+ */
+export async function locationPatches(file) {
+  const head = textOf(await read(file, 0, HEAD_BYTES));
+  const patches = [];
+  for (const [start, end] of await metadataRanges(file, head)) {
+    const bytes = await read(file, start, end);
+    if (head.startsWith(PNG) ? scrubPNG(bytes) : scrub(bytes)) patches.push({ start, bytes });
+  }
+  return patches;
+}
+
+/**
+ * Returns a part of a file with the patches that fall into it. React Native can't make a Blob from the result.
+ * @param {Blob} part
+ * @param {number} offset of the part in its file
+ * @param {Patch[]} patches
+ * @returns {Promise<Blob | Uint8Array>}
+ */
+export async function patched(part, offset, patches) {
+  const within = patches.filter(({ start, bytes }) => start < offset + part.size && start + bytes.length > offset);
+  if (within.length === 0) return part;
+
+  const result = await readBytes(part);
+  for (const { start, bytes } of within) {
+    result.set(bytes.subarray(Math.max(offset - start, 0), offset + part.size - start), Math.max(start - offset, 0));
+  }
+  return result;
+}
+
+/**
+ * Returns the start and end of each part of a file that may have metadata. A video's frames are never read.
  * @param {Blob} file
  * @param {string} head
- * @returns {AsyncGenerator<[number, number]>}
+ * @returns {Promise<[number, number][]>}
  */
-async function* metadataRanges(file, head) {
-  if ([PNG, ...IMAGES].some((signature) => head.startsWith(signature)) || IMAGE_CONTAINER.test(head)) {
-    yield [0, file.size];
-  } else if (head.startsWith(MATROSKA)) {
-    yield [0, TAG_BYTES];
-  } else if (MOVIE.test(head)) {
-    for (let at = 0, boxes = 0; at + HEAD_BYTES <= file.size && boxes < MAX_BOXES; boxes++) {
-      const header = await read(file, at, at + HEAD_BYTES);
-      const stated = viewOf(header).getUint32(0);
-      const size = stated === 1 ? Number(viewOf(header).getBigUint64(8)) : stated || file.size - at;
-      if (size < 8) return;
-      if (['moov', 'meta', 'udta', 'uuid'].includes(textOf(header.subarray(4, 8)))) yield [at, at + size];
-      at += size;
-    }
+async function metadataRanges(file, head) {
+  if ([PNG, ...IMAGES].some((signature) => head.startsWith(signature)) || IMAGE_CONTAINER.test(head)) return [[0, file.size]];
+  if (head.startsWith(MATROSKA)) return [[0, TAG_BYTES]];
+  if (!MOVIE.test(head)) return [];
+
+  /** @type {[number, number][]} */
+  const ranges = [];
+  for (let at = 0, boxes = 0; at + HEAD_BYTES <= file.size && boxes < MAX_BOXES; boxes++) {
+    const header = await read(file, at, at + HEAD_BYTES);
+    const stated = viewOf(header).getUint32(0);
+    const size = stated === 1 ? Number(viewOf(header).getBigUint64(8)) : stated || file.size - at;
+    if (size < 8) break;
+    if (['moov', 'meta', 'udta', 'uuid'].includes(textOf(header.subarray(4, 8)))) ranges.push([at, at + size]);
+    at += size;
   }
+  return ranges;
 }
 
 /**
@@ -252,9 +289,7 @@ function crc32(bytes) {
  * @param {number} start
  * @param {number} end
  */
-async function read(file, start, end) {
-  return new Uint8Array(await file.slice(start, end).arrayBuffer());
-}
+const read = (file, start, end) => readBytes(file.slice(start, end));
 
 /** @param {Uint8Array} bytes */
 const viewOf = (bytes) => new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
@@ -263,7 +298,13 @@ const viewOf = (bytes) => new DataView(bytes.buffer, bytes.byteOffset, bytes.len
  * Returns one character for each byte, so that patterns can search binary data.
  * @param {Uint8Array} bytes
  */
-const textOf = (bytes) => new TextDecoder('latin1').decode(bytes);
+function textOf(bytes) {
+  let text = '';
+  for (let at = 0; at < bytes.length; at += TEXT_BYTES) {
+    text += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + TEXT_BYTES));
+  }
+  return text;
+}
 
-/** @param {string} text */
-const bytesOf = (text) => new TextEncoder().encode(text);
+/** @param {string} text in ASCII */
+const bytesOf = (text) => [...text].map((character) => character.charCodeAt(0));

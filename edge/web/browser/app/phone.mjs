@@ -133,7 +133,10 @@ export class Phone {
         createFromParts: (parts, id) => this.#blobs.set(id, Buffer.concat(
           parts.map(({ type, data }) => (type === 'blob' ? this.#bytesOf(data) : Buffer.from(data))))),
       }),
-      FileReaderModule: module({ readAsText: async (blob) => this.#bytesOf(blob).toString() }),
+      FileReaderModule: module({
+        readAsText: async (blob) => this.#bytesOf(blob).toString(),
+        readAsDataURL: async (blob) => `data:application/octet-stream;base64,${this.#bytesOf(blob).toString('base64')}`,
+      }),
       Networking: module({
         sendRequest: (request, onCreated) => this.#sendRequest(request, onCreated),
         abortRequest: (id) => this.#requests.get(id)?.abort(),
@@ -187,11 +190,12 @@ export class Phone {
     }
   }
 
-  async #fetch({ method, url, headers, data: { blob, string } }, signal) {
+  async #fetch({ method, url, headers, data: { blob, base64, string } }, signal) {
     if (url.startsWith('file:')) return new Response(await readFile(new URL(url)));
 
     this.#checkRoute(url);
     const type = blob && { 'content-type': blob.type || 'application/octet-stream' }; // a Blob's type wins
-    return fetch(url, { method, headers: { ...headers, ...type }, body: blob ? this.#bytesOf(blob) : string, signal });
+    const bytes = blob ? this.#bytesOf(blob) : base64 && Buffer.from(base64, 'base64');
+    return fetch(url, { method, headers: { ...headers, ...type }, body: bytes ?? string, signal });
   }
 }

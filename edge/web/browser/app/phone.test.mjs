@@ -10,6 +10,7 @@ import { after, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 
 import { Client } from '../../../client/js/index.mjs';
+import { withoutLocation } from '../../../client/js/media/location.mjs';
 import { eventually } from '../person.mjs';
 import { bundle, Phone } from './phone.mjs';
 
@@ -94,6 +95,18 @@ test('a picked file arrives whole, and its description is refused', async (t) =>
   const upload = client.upload(new global.Blob(['text']), { signal: limit.signal });
   limit.abort();
   await assert.rejects(upload, { name: 'AbortError' });
+});
+
+test('a picked photo arrives without its location', async (t) => {
+  const { client, sendFile } = await launch(t);
+  const photo = new URL('../../../../region/files/testdata/located.jpg', import.meta.url);
+  await sendFile(conv, { uri: photo.href, name: 'located.jpg' });
+  await eventually(() => assert.equal(seen.at(-1).files?.[0].name, 'located.jpg'));
+
+  const original = new Blob([readFileSync(photo)]);
+  const received = await (await fetch(await client.fileURL(conv, seen.at(-1).files[0].id))).arrayBuffer();
+  assert.notDeepEqual(received, await original.arrayBuffer());
+  assert.deepEqual(received, await (await withoutLocation(original)).arrayBuffer());
 });
 
 test('the outbox and the cursors outlast a kill, and each message arrives once', async (t) => {
