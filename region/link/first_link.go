@@ -26,7 +26,7 @@ import (
 // Regions that were never linked may have given one name to two people. Conversations follow the name, so replication
 // would let one of them read the other's. Before a region first reads another, it therefore compares their people, and
 // refuses while a built-in account collides with anyone else. It compares all regions that it hasn't read yet, because
-// it would carry a collision between two of them to both.
+// even an empty region would carry a collision between two others to both.
 //
 // Regions of which one has read the other skip this, even after the loss of a log.
 
@@ -62,7 +62,7 @@ func (r *reader) checkFirstLink(ctx context.Context, silenceTimer *progress.Time
 	silenceTimer.Restart()
 	first, err := r.peer.askForPeople(ctx, &linkpb.PeopleRequest{Region: r.region.Name()})
 	silenceTimer.Pause()
-	if err != nil || len(first.GetPeople()) == 0 {
+	if err != nil || !first.GetIsFirstLink() {
 		return err
 	}
 
@@ -122,15 +122,7 @@ func (l *Links) compareOnce(ctx context.Context, r *region.Region) (*comparison,
 // compare compares the people of r and of the regions that it hasn't read. It leaves out a region that doesn't answer,
 // whose own reader compares again.
 func (l *Links) compare(ctx context.Context, r *region.Region) (*comparison, error) {
-	people := make(census)
-	err := people.addPages(r.Name(), func(q *linkpb.PeopleRequest) (*linkpb.PeopleReply, error) {
-		return listPeople(ctx, r, q)
-	})
-	if err != nil {
-		return nil, err
-	}
-
-	c := &comparison{}
+	people, c := make(census), &comparison{}
 	for _, p := range l.sortedPeers() {
 		needed, err := needsComparison(ctx, r, p.name)
 		if err == nil && needed {
@@ -140,6 +132,15 @@ func (l *Links) compare(ctx context.Context, r *region.Region) (*comparison, err
 		}
 		if err == nil {
 			c.compared = append(c.compared, p.name)
+		}
+	}
+
+	if len(people) > 0 {
+		err := people.addPages(r.Name(), func(q *linkpb.PeopleRequest) (*linkpb.PeopleReply, error) {
+			return listPeople(ctx, r, q)
+		})
+		if err != nil {
+			return nil, err
 		}
 	}
 
@@ -223,7 +224,11 @@ func (s *Service) ListPeople(ctx context.Context, q *linkpb.PeopleRequest) (*lin
 	}
 
 	page, err := listPeople(ctx, s.region, q)
-	return page, toStatus(err)
+	if err != nil {
+		return nil, toStatus(err)
+	}
+	page.IsFirstLink = true
+	return page, nil
 }
 
 // listPeople returns the next page of the people that r knows. Every shard has each claim, but only the user's own

@@ -23,7 +23,7 @@ func (w *world) linkAll() {
 func (s *site) waitForRefusedLink(to, names string) {
 	s.t.Helper()
 	s.w.Eventually(s.Name()+" refuses to read "+to, func() bool {
-		return slices.ContainsFunc(status.Problems(new(s.status())), func(p status.Problem) bool {
+		return slices.ContainsFunc(status.Problems(s.status()), func(p status.Problem) bool {
 			return strings.Contains(p.Where+" "+p.What, to) &&
 				strings.Contains(p.What, "in different regions: "+names+". Run parley admin deactivate")
 		})

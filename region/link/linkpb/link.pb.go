@@ -1297,11 +1297,12 @@ func (x *PeopleRequest) GetAfter() string {
 	return ""
 }
 
-// PeopleReply is empty at the end, and if the region has read the caller's log before.
+// PeopleReply has no people at the end.
 type PeopleReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
-	People        []*logpb.Login         `protobuf:"bytes,2,rep,name=people,proto3" json:"people,omitempty"` // as for LoginsQuery.people_after
+	People        []*logpb.Login         `protobuf:"bytes,2,rep,name=people,proto3" json:"people,omitempty"`                                 // as for LoginsQuery.people_after
+	IsFirstLink   bool                   `protobuf:"varint,3,opt,name=is_first_link,json=isFirstLink,proto3" json:"is_first_link,omitempty"` // otherwise the region has read the caller's log before, and lists nobody
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1348,6 +1349,13 @@ func (x *PeopleReply) GetPeople() []*logpb.Login {
 		return x.People
 	}
 	return nil
+}
+
+func (x *PeopleReply) GetIsFirstLink() bool {
+	if x != nil {
+		return x.IsFirstLink
+	}
+	return false
 }
 
 type HomeRequest struct {
@@ -2562,10 +2570,11 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\rPeopleRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x14\n" +
-	"\x05after\x18\x03 \x01(\tR\x05after\"Q\n" +
+	"\x05after\x18\x03 \x01(\tR\x05after\"u\n" +
 	"\vPeopleReply\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12,\n" +
-	"\x06people\x18\x02 \x03(\v2\x14.parley.log.v1.LoginR\x06people\"9\n" +
+	"\x06people\x18\x02 \x03(\v2\x14.parley.log.v1.LoginR\x06people\x12\"\n" +
+	"\ris_first_link\x18\x03 \x01(\bR\visFirstLink\"9\n" +
 	"\vHomeRequest\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
 	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
