@@ -2219,6 +2219,9 @@ type Send struct {
 	// Uploaded files to attach to the message. These are their IDs.
 	Files   []string
 	Forward Original
+	// For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It has
+	// no effect in an encrypted conversation.
+	Keep []string
 }
 
 // Type returns "send".
@@ -2259,6 +2262,9 @@ func (f *Send) appendTo(dst []byte) []byte {
 	if !f.Forward.Ref.IsZero() {
 		dst = appendOriginal(append(dst, `,"forward":`...), f.Forward)
 	}
+	if len(f.Keep) > 0 {
+		dst = appendItems(append(dst, `,"keep":`...), f.Keep, appendString)
+	}
 	return append(dst, '}')
 }
 
@@ -2278,6 +2284,7 @@ func (f *Send) decode(r reader) *Error {
 	f.Forward = object(&r, "forward", r.opt("forward"), (*reader).original)
 	r.checkForward(f)
 	f.Mentions = r.users("mentions", 0, event.MaxMentions)
+	f.Keep = r.keptFields(f.Kind)
 	r.checkSend(f)
 	return r.err
 }

@@ -138,6 +138,7 @@ func clientFrames() []ClientFrame {
 		&Mark{Conv: convA, Upto: curA},
 		&Mark{Conv: convA, Upto: curA, RoomOnly: true},
 		&Send{ID: 2, Conv: convB, Key: "k", Kind: event.KindMessage, Ref: sampleEvent().ID(), InThread: true},
+		&Send{ID: 2, Conv: convB, Key: "k", Kind: event.KindEdit, Ref: sampleEvent().ID(), Text: "hi", Keep: []string{"data"}},
 		&UpdateThread{ID: 27, Conv: convB, Root: sampleEvent().ID()},
 		&UpdateThread{ID: 27, Conv: convB, Root: sampleEvent().ID(), Follow: new(false), Upto: curA},
 		&ListThreads{ID: 28, Unread: true, After: "next", Limit: 50},

@@ -32,6 +32,20 @@ func (r *reader) checkInThread(f *Send) {
 	}
 }
 
+// keptFields reads the fields that an event of some kind keeps.
+func (r *reader) keptFields(kind string) []string {
+	fields := r.strings("keep")
+	if len(fields) > 0 && kind != event.KindEdit {
+		r.fail("keep", CodeBadRequest, "not allowed with kind %s: only edits keep fields", kind)
+	}
+	for _, field := range fields {
+		if field != "text" && field != "data" && field != "mentions" {
+			r.fail("keep", CodeBadRequest, "%.40q: want text, data or mentions", field)
+		}
+	}
+	return fields
+}
+
 func (r *reader) checkForward(f *Send) {
 	if f.Forward.Ref.IsZero() {
 		return

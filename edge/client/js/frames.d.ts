@@ -244,6 +244,8 @@ export type SendRequest = {
   /** Uploaded files to attach to the message. */
   files?: Array<UploadedFile>;
   forward?: Original;
+  /** For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It has no effect in an encrypted conversation. */
+  keep?: Array<'text' | 'data' | 'mentions'>;
 };
 
 /** Reports a message to the administrators. */

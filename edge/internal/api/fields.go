@@ -70,8 +70,24 @@ func requestFields(r *http.Request, t *FrameRoute, user string) (frameFields, *w
 	if t.IsKeyed {
 		addKey(r, fields)
 	}
+	if t.Frame == wire.TypeSend && r.Method == http.MethodPatch {
+		keepOmitted(fields)
+	}
 
 	return fields, nil
+}
+
+// keepOmitted makes an edit keep the content that it doesn't mention. As in a JSON merge patch, null clears a field.
+func keepOmitted(fields frameFields) {
+	keep := []string{}
+	for _, name := range []string{"text", "data", "mentions"} {
+		if fields[name] == nil {
+			keep = append(keep, name)
+		} else if string(fields[name]) == "null" {
+			delete(fields, name)
+		}
+	}
+	fields.set("keep", keep)
 }
 
 // clientFrames has a field for each frame that a client can send.

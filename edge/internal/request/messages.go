@@ -32,6 +32,9 @@ func send(ctx context.Context, s *Session, f *wire.Send) (wire.ServerFrame, erro
 	start := time.Now()
 
 	attached, forwarded, err := describeContent(s, f)
+	if err == nil {
+		err = addKeptFields(s, f)
+	}
 	if err != nil {
 		return refuseMessage(s, f, receivedAt, err), nil
 	}

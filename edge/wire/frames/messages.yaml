@@ -56,6 +56,14 @@ client:
         go: Original
         when: '!$value.Ref.IsZero()'
         then: r.checkForward(f)
+      - name: keep
+        number: 5000
+        type: array
+        items: keptField
+        read: r.keptFields(f.Kind)
+        description: >-
+          For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It
+          has no effect in an encrypted conversation.
 
 server:
   - name: sent
@@ -173,6 +181,7 @@ objects:
       - { name: ref, number: 2, type: eventId, required: true }
 
 types:
+  - { name: keptField, type: string, enum: [text, data, mentions] }
   - { name: text, type: string, max: event.MaxText }
   - name: data
     type: string

@@ -3085,9 +3085,12 @@ type Send struct {
 	Mentions []string  `protobuf:"bytes,380,rep,name=mentions,proto3" json:"mentions,omitempty"`
 	// The `thread` of the event in `ref`, if it has one. The server needs it for events from before its region had the
 	// conversation.
-	Thread        *string   `protobuf:"bytes,381,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
-	Forward       *Original `protobuf:"bytes,830,opt,name=forward,proto3,oneof" json:"forward,omitempty"`
-	InThread      *bool     `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
+	Thread   *string   `protobuf:"bytes,381,opt,name=thread,proto3,oneof" json:"thread,omitempty"`
+	Forward  *Original `protobuf:"bytes,830,opt,name=forward,proto3,oneof" json:"forward,omitempty"`
+	InThread *bool     `protobuf:"varint,1700,opt,name=in_thread,json=inThread,proto3,oneof" json:"in_thread,omitempty"`
+	// For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It has
+	// no effect in an encrypted conversation.
+	Keep          []string `protobuf:"bytes,5000,rep,name=keep,proto3" json:"keep,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3204,6 +3207,13 @@ func (x *Send) GetInThread() bool {
 		return *x.InThread
 	}
 	return false
+}
+
+func (x *Send) GetKeep() []string {
+	if x != nil {
+		return x.Keep
+	}
+	return nil
 }
 
 // Reports a message to the administrators. Repeating a report has no effect while it is open. Any member except a
@@ -11234,7 +11244,7 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x1e\n" +
 	"\n" +
 	"invitation\x18\x02 \x01(\tR\n" +
-	"invitation\"\xb1\x03\n" +
+	"invitation\"\xc6\x03\n" +
 	"\x04Send\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\tR\x04conv\x12\x10\n" +
@@ -11247,7 +11257,8 @@ const file_edge_wire_wirepb_wire_proto_rawDesc = "" +
 	"\bmentions\x18\xfc\x02 \x03(\tR\bmentions\x12\x1c\n" +
 	"\x06thread\x18\xfd\x02 \x01(\tH\x04R\x06thread\x88\x01\x01\x12:\n" +
 	"\aforward\x18\xbe\x06 \x01(\v2\x1a.parley.client.v1.OriginalH\x05R\aforward\x88\x01\x01\x12!\n" +
-	"\tin_thread\x18\xa4\r \x01(\bH\x06R\binThread\x88\x01\x01B\a\n" +
+	"\tin_thread\x18\xa4\r \x01(\bH\x06R\binThread\x88\x01\x01\x12\x13\n" +
+	"\x04keep\x18\x88' \x03(\tR\x04keepB\a\n" +
 	"\x05_kindB\a\n" +
 	"\x05_textB\a\n" +
 	"\x05_dataB\x06\n" +
