@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { excerpt } from '../static/js/state/search.mjs';
-import { settle, Tab } from './fake.mjs';
+import { CONV, EU, event, settle, Tab, US } from './fake.mjs';
 
 const shown = (text, ...spans) => excerpt({ event: { text }, spans }).map(({ text: part, isMatch }) => (isMatch ? `[${part}]` : part)).join('');
 
@@ -43,4 +43,19 @@ test('an excerpt of a text without spaces begins shortly before its match', () =
 
 test('an excerpt has the direction of its sentence', () => {
   assert.equal(excerpt({ event: { from: 'ann', text: '@bob نعم' } }).map(({ text }) => text).join(''), '\u200f@bob نعم');
+});
+
+test('open results follow deletions and edits, even those that cross an answer', async () => {
+  const t = await Tab.start();
+  const { search } = t.client;
+  const found = (seq) => ({ event: event(US, seq, seq, { text: 'tea' }), spans: [[0, 3]] });
+  let seq = 0;
+  const change = (kind, target, text) => t.socket.frame(event(EU, ++seq, 100 + seq, { kind, ref: `${US}/${target}`, text }));
+  search.query = 'tea';
+  search.retry();
+  await change('delete', 1);
+  await t.socket.answer('search', { t: 'found', results: [found(1), found(2), found(3)], more: false });
+  await change('delete', 2);
+  await change('edit', 3, 'coffee');
+  assert.deepEqual(search.results.map((result) => [result.event.seq, result.event.text]), [[3, 'coffee']]);
 });

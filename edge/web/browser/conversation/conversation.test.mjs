@@ -347,6 +347,20 @@ test('the pointer reacts, replies and opens the thread with one click, and the m
   await page.locator('.conversation-title h2', { hasText: /^bob$/ }).waitFor();
 });
 
+test('a draft keeps no text of the deleted message that it replies to', async () => {
+  const { send } = room('Secrets');
+  const { page } = alice;
+  await alice.choose('Secrets');
+  const secret = send('bob', 'the code is 1234');
+  await alice.act('the code is 1234', 'Reply');
+  await page.locator('.about', { hasText: 'Replying to bob: the code is 1234' }).waitFor();
+  assert.doesNotMatch(await page.evaluate(() => Object.entries(localStorage).filter(([key]) => key.includes('draft.')).join()), /1234/);
+
+  send('bob', '', { kind: 'delete', ref: idOf(secret) });
+  await page.locator('.about', { hasText: 'Replying to bob: Message deleted' }).waitFor();
+  await page.locator('.about').getByRole('button', { name: 'Cancel' }).click();
+});
+
 test('shortcuts and a pasted address format the selected text', async () => {
   room('Marks');
   const { page, field } = alice;

@@ -21,6 +21,8 @@ export class Search {
   #retry = new Retry();
   /** How many pages of results the user has asked for. */
   #pageCount = 0;
+  /** The messages that were deleted during this search, which an answer on its way may still have. */
+  #deleted = new Set();
 
   constructor(client) {
     this.client = client;
@@ -32,10 +34,15 @@ export class Search {
       this.isSupported = true;
       if (this.state === 'lost') this.#ask();
     });
+    client.onFrame('event', (event) => this.#follow(event));
+    client.onFrame('gap', ({ conv }) => { // a deletion may have been skipped
+      if (this.results.some(({ event }) => event.conv === conv)) this.#askAgain();
+    });
   }
 
   clear() {
     this.turn++;
+    this.#deleted.clear();
     this.joinable = null; // a public room that the query names, and that the user isn't in
     Object.assign(this, { query: '', conv: null, state: '', error: '', results: [], more: false, after: undefined, isIncomplete: false });
   }
@@ -74,6 +81,21 @@ export class Search {
     this.results = this.results.filter(({ event }) => event.conv !== conv);
   }
 
+  /** Removes a deleted message from the results, and gives an edited one its new text. */
+  #follow({ conv, kind, ref, text }) {
+    if (!this.query) return;
+    if (kind === 'delete') this.#deleted.add(`${conv} ${ref}`);
+    else if (kind !== 'edit') return;
+
+    const isEdited = ({ event }) => event.conv === conv && idOf(event) === ref;
+    this.results = this.#withoutDeleted(this.results)
+      .map((result) => (isEdited(result) ? { ...result, event: { ...result.event, text }, spans: [] } : result));
+  }
+
+  #withoutDeleted(results) {
+    return results.filter(({ event }) => !this.#deleted.has(`${event.conv} ${idOf(event)}`));
+  }
+
   // wordsOf returns the words for which a message was found.
   wordsOf(id) {
     const { event, spans = [] } = this.results.find((result) => idOf(result.event) === id) ?? {};
@@ -110,7 +132,7 @@ export class Search {
   /** Replaces the results with those of some pages. */
   #show(pages) {
     const { more, after } = pages.at(-1);
-    const results = pages.flatMap((page) => page.results);
+    const results = this.#withoutDeleted(pages.flatMap((page) => page.results));
     const isIncomplete = pages.some((page) => page.incomplete);
     Object.assign(this, { state: '', error: '', results, more, after, isIncomplete });
     this.client.retries.settle(this.#retry, isIncomplete);

@@ -164,6 +164,7 @@ export class ThreadView {
     this.context = { ...context, thread: id, sharedLabel };
     if (log.loaded && (this.wanted || !this.stick || !isLookingAt(this.el))) this.firstNew ??= thread.unseen(this.items)[0]?.id;
     this.composer.show(c, id);
+    this.composer.followReplied(this.items);
     this.blockedJump.update(thread);
     this.#hold(() => {
       this.#frame();

@@ -61,7 +61,7 @@ export class ComposerView {
     Object.assign(this, { client, on });
     this.conv = null;
     this.thread = null; // the first message of the thread to which this writes
-    this.about = null; // {kind: "reply" or "edit", ref, root, from, text, target, author?, initial?}
+    this.about = null; // {kind: "reply" or "edit", ref, root, from, target}, and for an edit text and initial
     this.field = h('textarea', {
       id, rows: 1, 'aria-label': label, dir: 'auto', lang: '',
       oninput: () => this.#typed(), onkeydown: (event) => this.#key(event), onpaste: (event) => this.#pasted(event),
@@ -114,6 +114,7 @@ export class ComposerView {
     if (this.conv !== c.id || this.thread !== thread) {
       this.conv = c.id;
       this.thread = thread;
+      this.#items = [];
       this.problem.textContent = '';
       this.completion.close();
       this.outsiders.clear();
@@ -252,6 +253,8 @@ export class ComposerView {
   }
 
   #id; // of the draft in the field
+  #items = []; // of the view that has the field
+  #aboutShown = ''; // what the line above the field says
   #known = 'null'; // what was stored when the field was last read or written
 
   #draft() {
@@ -322,25 +325,52 @@ export class ComposerView {
     this.about = about;
     this.aboutLine.hidden = about === null;
     this.el.classList.toggle('editing', about?.kind === 'edit');
-    if (about) {
-      const line = clip(plain(about.text, about.author), 120);
-      const message = h('span', {}, caveat(about), h('bdi', { dir: directionOf(about.text), lang: '' }, line));
-      this.aboutText.replaceChildren(...about.kind === 'edit' ? rich('Editing: {message}', { message })
-        : rich('Replying to {name}: {message}', { name: this.client.profiles.name(about.from, this.conv), message }));
-    }
+    this.#aboutShown = '';
+    if (about) this.#showAbout(this.#isEditing ? about : this.#items.find(({ id }) => id === about.ref));
     this.#size();
     this.#direct();
+  }
+
+  /**
+   * Shows the current text of the message that the draft replies to. The draft has no copy, which would outlast a
+   * deletion.
+   * @param {any[]} items those on screen
+   */
+  followReplied(items) {
+    const { about, client } = this;
+    this.#items = items;
+    if (about?.kind !== 'reply') return;
+
+    const item = items.find(({ id }) => id === about.ref);
+    this.#showAbout(item ?? client.quotes.quotedBy(client.get(this.conv), { ...about, thread: about.root }));
+  }
+
+  /** @param {any} [quoted] the item that the draft replies to or edits, if it is known */
+  #showAbout(quoted = {}) {
+    const { about } = this;
+    const text = quoted.deleted ? t('Message deleted') : quoted.text ?? '';
+    const note = quoted.deleted ? '' : caveat({ warning: quoted.warning });
+    const name = this.client.profiles.name(about.from, this.conv);
+    const shown = JSON.stringify([text, note, name]);
+    if (shown === this.#aboutShown) return;
+
+    this.#aboutShown = shown;
+    const line = clip(plain(text, quoted.event?.forwarded || about.from), 120);
+    const message = h('span', {}, note, h('bdi', { dir: directionOf(text), lang: '' }, line));
+    this.aboutText.replaceChildren(...this.#isEditing ? rich('Editing: {message}', { message })
+      : rich('Replying to {name}: {message}', { name, message }));
   }
 
   focus() {
     (this.readOnly.el.hidden ? this.field : this.readOnly.el).focus({ preventScroll: true });
   }
 
-  reply({ id, root, event, text, forwarded, warning }) {
+  reply(item) {
     if (!this.#leaveEdit()) return;
-    const about = { kind: 'reply', ref: id, root, from: event.from, text, author: forwarded || event.from, warning };
-    about.target = this.client.encrypted.targetOf(this.conv, id);
+    const { id, root, event } = item;
+    const about = { kind: 'reply', ref: id, root, from: event.from, target: this.client.encrypted.targetOf(this.conv, id) };
     this.#set({ text: this.field.value, about });
+    this.#showAbout(item);
     this.#keep();
     this.focus();
   }

@@ -281,6 +281,7 @@ export class ConversationView {
     const isShort = this.items?.length < FEW_ROWS && this.scroller.scrollTop < NEAR; // it would load the same again
     if (this.stick && !isShort) this.client.trim(c);
     this.items = conversationItems(this.client, c);
+    this.composer.followReplied(this.items);
     this.context = { me, room: !c.isOneToOne, threads: c.threads, users: new Set(c.people.map(({ user }) => user).concat(me)), seenId: this.#seenId(c), client: this.client, profiles: this.client.profiles, notify: this.client.notify, hails: this.client.hails, previewOf: this.#previewOf, quotedBy: (event) => this.client.quotes.quotedBy(c, event) };
     this.hasEnd = !c.log.ahead;
     this.#hold(() => keepFocus(this.scroller, () => this.#edge(c)), arrange(this.items, me, c.newAfter, c.newFrom));
