@@ -54,6 +54,10 @@ func (r *reader) copyConversation(ctx context.Context, conv event.Conv, since in
 		return err
 	}
 
+	if err := r.sendExpiry(ctx, view); err != nil {
+		return err
+	}
+
 	after := view.Head // covers all events that are not sent
 	q := history.Query{Limit: copyEvents, Bytes: copyBytes}
 	for page, err := range history.Pages(ctx, r.region.History.Page, conv, q) {

@@ -8,6 +8,7 @@
 //   - The events of a conversation arrive in order: each is sent after the target has confirmed the one before.
 //   - An event is exported by the region that has accepted it, and by no other. So one queue can have the events of all
 //     regions.
+//   - Every region that stores a conversation tells its targets when messages there have expired.
 //   - A target gets no events of a room that is pinned to a zone, unless the target is declared to be inside the room's
 //     allowed regions. They are skipped, and not sent later.
 //   - Sending a message never waits for a target. The log keeps the rows that a target lacks within the limits of

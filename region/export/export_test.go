@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -119,6 +120,9 @@ func (b *inbox) add(events ...cloudEvent) {
 		if id := e.Source + " " + e.ID; !b.ids[id] {
 			b.ids[id] = true
 			var text string
+			if e.Type == typePrefix+kindExpired {
+				e.Data = strconv.AppendQuote(nil, string(e.Data))
+			}
 			if err := json.Unmarshal(e.Data, &text); err != nil || e.SpecVersion != "1.0" || e.Source != "/regions/aa" {
 				b.t.Errorf("invalid event: %+v", e)
 			}

@@ -45,27 +45,31 @@ func newMessage(e *event.Event, data []byte) (*message, error) {
 		m.id += "/" + event.KindDup
 	}
 
-	var err error
+	return m, m.encode(event.RegionOf(e.Origin), time.UnixMilli(e.Stamp.TS), data)
+}
+
+// encode sets the body of a message whose other fields are set.
+func (m *message) encode(region string, at time.Time, data []byte) (err error) {
 	m.body, err = json.Marshal(&cloudEvent{
 		SpecVersion:     "1.0",
 		ID:              m.id,
-		Source:          "/regions/" + event.RegionOf(e.Origin),
+		Source:          "/regions/" + region,
 		Type:            typePrefix + m.kind,
-		Subject:         e.Conv.String(),
-		Time:            time.UnixMilli(e.Stamp.TS).UTC(),
+		Subject:         m.conv.String(),
+		Time:            at.UTC(),
 		DataContentType: "application/json",
 		Data:            data,
 	})
-	return m, err
+	return err
 }
 
 // kindName returns the kind of an event for the type of its CloudEvent, or "other" for a client-defined kind that does
-// not look like a name.
+// not look like a name, or is that of the notice of an expiry.
 func kindName(kind string) string {
 	isOther := func(c rune) bool {
 		return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && !strings.ContainsRune("-_.", c)
 	}
-	if strings.ContainsFunc(kind, isOther) {
+	if strings.ContainsFunc(kind, isOther) || kind == kindExpired {
 		return "other"
 	}
 	return kind

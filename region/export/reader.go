@@ -42,6 +42,7 @@ type reader struct {
 	stored          *logpb.ExportPosition // in the log; owned by run
 	storedAt        time.Time             // when stored was written; owned by run
 	sender          sender                // nil while there is no connection; owned by run
+	lastExpiry      expiry                // the latest notice, whose messages may fill several batches; owned by run
 }
 
 // run sends events until ctx ends with the leadership, the target or the node.
@@ -257,7 +258,10 @@ func (r *reader) sendRows(ctx context.Context, rows []*state.Row) error {
 		}
 	}
 
-	return r.sendEvents(ctx, events)
+	if err := r.sendEvents(ctx, events); err != nil {
+		return err
+	}
+	return r.sendExpiries(ctx, rows)
 }
 
 // sendEvents sends only the events that this region has accepted, and that the target may hold.
