@@ -34,6 +34,7 @@ var readersForPeople = []string{
 	"region/history/answer.go",
 	"region/history/current.go",
 	"region/history/local.go",
+	"region/history/page.go",
 	"region/history/reactions.go",
 	"region/history/read.go",
 	"region/history/restoring.go",

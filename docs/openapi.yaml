@@ -237,6 +237,7 @@ paths:
                 in_thread: { $ref: '#/components/schemas/inThread' }
                 files: { type: array, maxItems: 10, items: { $ref: '#/components/schemas/uploadedFile' }, description: 'Uploaded files to attach to the message.' }
                 forward: { $ref: '#/components/schemas/original' }
+                keep: { type: array, items: { $ref: '#/components/schemas/keptField' }, description: 'For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It has no effect in an encrypted conversation.' }
                 # END generated
             example: { text: hello }
       responses:
@@ -257,7 +258,7 @@ paths:
     patch:
       operationId: editMessage
       summary: Edit one of your messages
-      description: Replaces `text`, `data` and `mentions` together, so a field that you omit is cleared. To keep a field, send its current value again. Listing events with `message` returns the current values.
+      description: Omitted fields are left unchanged, and an empty value clears a field. In an encrypted conversation, the edit replaces all of them.
       tags: [messages]
       parameters:
         - { $ref: '#/components/parameters/key' }
@@ -2430,7 +2431,8 @@ components:
       required: [events]
       properties:
         events: { type: integer, format: int64, description: 'The messages that were deleted, or would be' }
-        error: { type: string, description: Why the erasure is incomplete. Repeat it }
+        error: { type: string, description: 'Why a count is incomplete, or an erasure before an upgrade is finalized. Repeat it' }
+        pending: { $ref: '#/components/schemas/admin.pending' }
     problem:
       type: object
       required: [title, status, detail, code]
@@ -2467,6 +2469,7 @@ components:
     fileId: { type: string, pattern: '^[a-z][a-z0-9-]{0,31}\.[0-9a-z]{1,40}$', description: 'The ID of an uploaded file.' }
     invitationToken: { type: string, maxLength: 128 }
     keepInvitations: { type: boolean, description: 'Keeps the invitations by which the user has joined. In a private room, they are revoked otherwise.' }
+    keptField: { type: string, enum: [text, data, mentions] }
     text: { type: string, maxLength: 16384 }
     data: { type: string, maxLength: 87384, pattern: '^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$', contentEncoding: base64, description: 'Up to 64 KiB of arbitrary binary data. It is opaque to the server. Webhooks use it for a layout, and encrypted conversations for the ciphertext.' }
     mentions: { type: array, maxItems: 50, items: { $ref: '#/components/schemas/user' }, description: 'The users mentioned in the text, or `@room` for all members. `@active` is for the members who are active, and the server neither counts it nor notifies of it. The server corrects the case of usernames unless a service sent them, stores `@here` and `@channel` as `@room`, and ignores non-members. An edit replaces the list. The edit notifies nobody, and a message that was read stays read.' }
@@ -2701,6 +2704,7 @@ components:
         in_thread: { $ref: '#/components/schemas/inThread' }
         files: { type: array, maxItems: 10, items: { $ref: '#/components/schemas/uploadedFile' }, description: 'Uploaded files to attach to the message.' }
         forward: { $ref: '#/components/schemas/original' }
+        keep: { type: array, items: { $ref: '#/components/schemas/keptField' }, description: 'For an edit: which of `text`, `data` and `mentions` keep their current value. An edit replaces the others. It has no effect in an encrypted conversation.' }
     client.report:
       type: object
       description: 'Repeating a report has no effect while it is open. Any member except a bot can report someone else''s message, even in a direct conversation.'

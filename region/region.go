@@ -160,6 +160,8 @@ func (r *Region) Run(ctx context.Context, b Background) {
 	running.Go(func() { r.Moves.EndInterrupted(ctx, b.Jobs) })
 	running.Go(func() { r.Logins.SettleReservations(ctx, b.Jobs) })
 	running.Go(func() { r.People.RecordEarlier(ctx, b.Jobs) })
+	running.Go(func() { r.Accounts.RunErrands(ctx, b.Jobs) })
+	running.Go(func() { r.Eraser.Complete(ctx, b.Jobs) })
 	running.Go(func() { r.SignUp.Run(ctx, b.Jobs) })
 	running.Go(func() { r.History.Backfill(ctx, b.Jobs) })
 	running.Go(func() { r.Replicas.Run(ctx, b.Jobs) })

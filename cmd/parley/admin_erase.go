@@ -20,7 +20,8 @@ profile and notification settings are deleted too, along with everything that be
 The user is deactivated first, and stays deactivated until you run "parley admin reactivate". Nodes
 purge the content from their disks within log.purge_within. Existing backups still contain it.
 
-Run this against any node in any region. If a region is down, the others still erase their copies.`,
+Run this against any node in any region. A region that is down erases its copies by itself when it
+is back, and "parley status" lists it until then.`,
 		Example: `  parley admin erase --user bob --dry-run`,
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -32,7 +33,11 @@ Run this against any node in any region. If a region is down, the others still e
 			if req.OnlyCount {
 				label, incomplete = "messages that would be deleted", "the count is incomplete"
 			}
-			if err := printf(cmd, "%s: %d\n", label, r.Events); err != nil || r.Error == "" {
+			text := fmt.Sprintf("%s: %d\n", label, r.Events)
+			for _, p := range r.Pending {
+				text += fmt.Sprintf("pending in %s, which will finish by itself: %s\n", p.Region, p.Why)
+			}
+			if err := printf(cmd, "%s", text); err != nil || r.Error == "" {
 				return err
 			}
 			return fmt.Errorf("%s: %s", incomplete, r.Error)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
@@ -14,8 +15,8 @@ import (
 
 // Deactivate locks a user out of all regions until Reactivate. It ends the user's sessions, tokens, bots, pushes,
 // digests and invitations for good, revokes the invitations by which they have joined rooms, and hands over the rooms
-// that they own. Any region can do this, and the others follow when they read its log. After an error it must be called
-// again. now is the region's time.
+// that they own. Any region can do this, and the others follow when they read its log. It may return ErrPending. After
+// any other error it must be called again. now is the region's time.
 func (a *Accounts) Deactivate(ctx context.Context, user string, now time.Time) error {
 	return a.deactivate(ctx, user, now, false)
 }
@@ -28,7 +29,8 @@ func (a *Accounts) DeactivateKeepingInvitations(ctx context.Context, user string
 func (a *Accounts) deactivate(ctx context.Context, user string, now time.Time, keepsInvitations bool) error {
 	login, err := readLogin(ctx, a.shards.OfUser(user), user)
 	if errors.Is(err, shard.ErrLost) { // nobody can sign in as the user, and any other shard ends their sessions
-		_ = a.copyAccount(ctx, user, &logpb.Account{User: user, Deactivated: now.UnixMilli()}) // fails anyway
+		lockOut := &logpb.Account{User: user, Deactivated: now.UnixMilli()}
+		_ = a.deliver(ctx, a.allShards(), &logpb.Command{PutAccount: lockOut}) // fails anyway
 	}
 	if err != nil {
 		return fmt.Errorf("deactivate %s: %w", user, err)
@@ -60,9 +62,14 @@ func (a *Accounts) deactivate(ctx context.Context, user string, now time.Time, k
 		}
 	}
 
-	errs := []error{err, a.copyAccount(ctx, user, account)}
+	errs := []error{err, a.deliver(ctx, a.otherShards(user), &logpb.Command{PutAccount: account})}
 	for _, x := range revocations {
-		errs = append(errs, revokeIn(ctx, a.revocationShard(x), x))
+		errs = append(errs, a.deliverRevocation(ctx, x))
+	}
+
+	needsRepeat := func(err error) bool { return err != nil && !errors.Is(err, errLeftAsErrand) }
+	if !slices.ContainsFunc(errs, needsRepeat) {
+		return pending(errors.Join(errs...))
 	}
 	return errors.Join(errs...)
 }
@@ -78,7 +85,7 @@ func (a *Accounts) Reactivate(ctx context.Context, user string, now time.Time) (
 
 	wasDeactivated = state.IsDeactivated(account)
 	account.Reactivated = max(now.UnixMilli(), account.GetDeactivated()+1)
-	if err := a.copyAccount(ctx, user, account); err != nil {
+	if err := a.inOtherShards(ctx, user, execute(&logpb.Command{PutAccount: account})); err != nil {
 		return wasDeactivated, err
 	}
 	return wasDeactivated, putAccount(ctx, a.shards.OfUser(user), account) // this lets the user in
@@ -89,13 +96,6 @@ func putAccount(ctx context.Context, sh shard.Shard, account *logpb.Account) err
 		return fmt.Errorf("update the account of %s: %w", account.GetUser(), err)
 	}
 	return nil
-}
-
-// copyAccount writes a user's account to all shards but their own.
-func (a *Accounts) copyAccount(ctx context.Context, user string, account *logpb.Account) error {
-	return a.inOtherShards(ctx, user, func(ctx context.Context, sh shard.Shard) error {
-		return putAccount(ctx, sh, account)
-	})
 }
 
 // shardFunc sends a request to one shard.

@@ -95,7 +95,7 @@ func (a *Accounts) decideRole(ctx context.Context, user string, isGrant bool) er
 	if err := putAccount(ctx, own, account); err != nil {
 		return err
 	}
-	if err := a.copyAccount(ctx, user, account); err != nil {
+	if err := a.deliver(ctx, a.otherShards(user), &logpb.Command{PutAccount: account}); err != nil {
 		return fmt.Errorf("incomplete: run the same command again: %w", err)
 	}
 	return nil

@@ -12,7 +12,8 @@
 //
 // # Guarantees
 //
-//   - Deactivation, revocation and erasure are idempotent. After an error, repeating the call completes them.
+//   - Deactivation, revocation and erasure are idempotent. What an unavailable shard or region misses of them,
+//     it completes by itself when it is back: see errands.go and erase_records.go.
 //   - A call that ends sessions succeeds only if every shard of this region has the revocation. So it reaches the
 //     nodes on both sides of a partition. Otherwise the call fails, or returns ErrPending.
 //   - A name at an OpenID provider opens no existing account by itself, unless an operator allows that for a time.

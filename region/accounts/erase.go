@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -54,33 +55,51 @@ func (er *Eraser) SetUploads(u Uploads) { er.uploads = u }
 // counts the messages. Erased events keep their IDs and places. Erase continues after a failure, and may be called
 // again: it does not count messages that are already deleted.
 func (er *Eraser) Erase(ctx context.Context, user string, onlyCount bool) (events int, err error) {
+	events, failures := er.eraseInEachRegion(ctx, user, onlyCount)
+	errs := []error{failures[er.name]}
+	for _, name := range slices.Sorted(maps.Keys(failures)) {
+		if name != er.name {
+			errs = append(errs, IncompleteErasure(name, failures[name]))
+		}
+	}
+	return events, errors.Join(errs...)
+}
+
+// eraseInEachRegion is Erase with the first error of each region that has one.
+func (er *Eraser) eraseInEachRegion(
+	ctx context.Context, user string, onlyCount bool,
+) (events int, failures map[string]error) {
+	failures = make(map[string]error)
+	note := func(region string, err error) {
+		if err != nil && failures[region] == nil {
+			failures[region] = err
+		}
+	}
+
 	others := er.peers.Names()
-	errs := make([]error, 1+len(others)) // the first error of each region
 	for accounts := []string{user}; len(accounts) > 0; accounts = accounts[1:] {
 		n, err := er.EraseLocal(ctx, accounts[0], onlyCount)
 		bots, botsErr := er.accounts.Bots(ctx, accounts[0])
 		events += n
-		errs[0] = cmp.Or(errs[0], err, botsErr)
+		note(er.name, cmp.Or(err, botsErr))
 		for _, bot := range bots {
 			accounts = append(accounts, bot.GetUser())
 		}
 
-		for i, name := range others {
+		for _, name := range others {
 			n, err := er.remote.Erase(ctx, name, accounts[0], onlyCount)
 			events += n
-			if err != nil && errs[1+i] == nil {
-				errs[1+i] = IncompleteErasure(name, err)
-			}
+			note(name, cmp.Or(err, botsErr))
 		}
 	}
 
 	if _, err := er.peers.Refresh(ctx); err != nil { // last, because the others have just reported their links
-		errs = append(errs, IncompleteErasure(er.name, err))
+		note(er.name, IncompleteErasure(er.name, err))
 	}
 	for _, name := range er.peers.Unlinked() {
-		errs = append(errs, IncompleteErasure(name, er.peers.NoLinkError(name)))
+		note(name, er.peers.NoLinkError(name))
 	}
-	return events, errors.Join(errs...)
+	return events, failures
 }
 
 // IncompleteErasure returns the error for a region that may still have a user's content. history.Erasures recognizes
@@ -99,25 +118,42 @@ func (er *Eraser) EraseLocal(ctx context.Context, user string, onlyCount bool) (
 	x := &erasure{Eraser: er, user: user, onlyCount: onlyCount}
 	if !onlyCount {
 		er.catchUp(ctx)
-		x.note(errors.Join(er.directory.eraseProfile(ctx, user), er.accounts.eraseNotifications(ctx, user)))
-		x.note(eraseLogin(ctx, er.shards.OfUser(user), user))
-		x.note(er.accounts.eraseSeen(ctx, user))
-		x.note(er.EraseSignedRecords(ctx, user))
+		x.eraseRecords(ctx)
 	}
-
 	for _, sh := range er.shards {
-		x.note(x.eraseJoined(ctx, sh))
-		x.note(x.eraseForwarded(ctx, sh))
-		x.note(x.eraseReportedTexts(ctx, sh))
-		if !onlyCount {
-			x.note(eraseNotices(ctx, sh, user))
-		}
+		x.eraseIn(ctx, sh)
 	}
-
-	if !onlyCount && er.uploads != nil {
-		x.note(er.uploads.EraseUploads(ctx, user))
+	if !onlyCount {
+		x.eraseUploads(ctx)
 	}
 	return x.events, x.err
+}
+
+// eraseRecords erases what the user's own shard has about them.
+func (x *erasure) eraseRecords(ctx context.Context) {
+	x.note(errors.Join(x.directory.eraseProfile(ctx, x.user), x.accounts.eraseNotifications(ctx, x.user)))
+	x.note(eraseLogin(ctx, x.shards.OfUser(x.user), x.user))
+	x.note(x.accounts.eraseSeen(ctx, x.user))
+	x.note(x.EraseSignedRecords(ctx, x.user))
+}
+
+// eraseIn erases the user's content in the conversations of a shard.
+func (x *erasure) eraseIn(ctx context.Context, sh shard.Shard) {
+	x.note(x.eraseJoined(ctx, sh))
+	x.note(x.eraseForwarded(ctx, sh))
+	if x.onlyCount || x.isLimited {
+		return
+	}
+
+	_, err := sh.Execute(ctx, &logpb.Command{EraseReportedTexts: x.user})
+	x.note(err)
+	x.note(eraseNotices(ctx, sh, x.user))
+}
+
+func (x *erasure) eraseUploads(ctx context.Context) {
+	if x.uploads != nil {
+		x.note(x.uploads.EraseUploads(ctx, x.user))
+	}
 }
 
 // catchUp waits until this region has read the logs of all regions that answer, for eraseCatchUpTimeout at most.
@@ -131,12 +167,17 @@ func (er *Eraser) catchUp(ctx context.Context) {
 	})
 }
 
-// erasure is one run of EraseLocal.
+// erasure is one run of EraseLocal, or of a shard's part in a recorded erasure.
 type erasure struct {
 	*Eraser
 
 	user      string
 	onlyCount bool
+
+	// record is nil in EraseLocal, which erases everything. The other fields are for covers.
+	record    *logpb.Erasure
+	origin    string // of the shard's log
+	isLimited bool   // the user may have written since the erasure
 
 	events int   // the messages found so far
 	err    error // the first failure
@@ -211,9 +252,13 @@ func (x *erasure) eraseCurrentTopic(ctx context.Context, sh shard.Shard, c *logp
 		return nil
 	}
 
+	e := &event.Event{Origin: topic.GetOrigin(), Seq: topic.GetSeq(), Stamp: logpb.ToStamp(topic.GetTs(), topic.GetN())}
+	if err := x.checkReactivation(ctx); err != nil || !x.covers(e) {
+		return err
+	}
+
 	erase := &logpb.EraseEvents{Conv: c.GetConv(), User: x.user}
-	stamp := logpb.ToStamp(topic.GetTs(), topic.GetN())
-	addTopic(erase, &event.Event{Origin: topic.GetOrigin(), Seq: topic.GetSeq(), Stamp: stamp})
+	addTopic(erase, e)
 	_, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase})
 	return err
 }
@@ -235,11 +280,14 @@ func (x *erasure) erasePages(
 		if err != nil {
 			return fmt.Errorf("read %s: %w", conv, err)
 		}
+		if err := x.checkReactivation(ctx); err != nil {
+			return err
+		}
 
 		erase := &logpb.EraseEvents{Conv: conv[:], User: x.user}
 		for _, e := range page.Events {
 			switch {
-			case e.From != x.user || e.ServerMade() || (!e.HasContent() && !e.Stored):
+			case e.From != x.user || e.ServerMade() || (!e.HasContent() && !e.Stored) || !x.covers(e):
 			case !e.IsRoomChange():
 				x.addMessage(erase, e)
 			case e.Kind == event.KindTopic && withTopics:
@@ -248,7 +296,7 @@ func (x *erasure) erasePages(
 		}
 
 		// Every command also erases the user's thread marks, so the last page gets a command even without events.
-		if (len(erase.Events) == 0 && page.More) || x.onlyCount {
+		if (len(erase.Events) == 0 && (page.More || x.isLimited)) || x.onlyCount {
 			continue
 		}
 		if _, err := sh.Execute(ctx, &logpb.Command{EraseEvents: erase}); err != nil {
@@ -281,6 +329,9 @@ func addTopic(erase *logpb.EraseEvents, e *event.Event) {
 func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 	for after := []byte(nil); ; {
 		messages, next, err := sh.ForwardedMessages(ctx, x.user, after)
+		if err == nil {
+			err = x.checkReactivation(ctx)
+		}
 		if err != nil {
 			return err
 		}
@@ -288,6 +339,9 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 		for _, e := range messages {
 			if e.From == x.user || (x.onlyCount && event.RegionOf(e.Origin) != x.name) {
 				continue // erasePages or another region handles this message
+			}
+			if !x.covers(e) {
+				continue
 			}
 			x.events++
 			if x.onlyCount {
@@ -305,13 +359,4 @@ func (x *erasure) eraseForwarded(ctx context.Context, sh shard.Shard) error {
 		}
 		after = next
 	}
-}
-
-// eraseReportedTexts deletes the copies of the user's messages that reports have kept in a shard.
-func (x *erasure) eraseReportedTexts(ctx context.Context, sh shard.Shard) error {
-	if x.onlyCount {
-		return nil
-	}
-	_, err := sh.Execute(ctx, &logpb.Command{EraseReportedTexts: x.user})
-	return err
 }

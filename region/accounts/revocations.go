@@ -13,7 +13,7 @@ import (
 )
 
 // ErrPending means that a revocation is in force, but that a shard of this region doesn't have it. If the region is
-// split, nodes that reach only such shards keep the revoked sessions open until it heals. Nothing has to be repeated.
+// split, nodes that reach only such shards keep the revoked sessions open until it heals, and the shard gets its copy.
 var ErrPending = errors.New("a shard is unavailable, so nodes behind a partition may still serve the sessions")
 
 // pending converts the failure to copy a revocation to an ErrPending.
@@ -27,25 +27,29 @@ func pending(copyErr error) error {
 // Revoke writes a revocation to the log, from which it reaches all regions. It may be called again.
 //
 // Sign-ins look for a revocation in one shard, but it goes to all of them. So it also ends sessions in a region that
-// has lost that shard. If this region has lost that shard, the sessions end and Revoke fails. If it has lost another
-// shard, the error for a user's tokens is ErrPending.
+// has lost that shard. If this region has lost that shard, the sessions end and Revoke fails, although the revocation
+// takes effect when the shard is back. If it has lost another shard, the error is usually ErrPending.
 func (a *Accounts) Revoke(ctx context.Context, x *logpb.Revocation) error {
-	err := revokeIn(ctx, a.revocationShard(x), x)
-	if err != nil && !errors.Is(err, shard.ErrLost) {
-		return err
-	}
-
+	err := a.deliverRevocation(ctx, x)
 	copyErr := a.copyRevocation(ctx, x)
-	if x.GetTokenId() != "" { // any shard may have the token's push subscriptions
+	if x.GetTokenId() != "" && !errors.Is(copyErr, errLeftAsErrand) { // any shard may have the token's subscriptions
 		return cmp.Or(err, copyErr)
 	}
 	return cmp.Or(err, pending(copyErr))
 }
 
-// copyRevocation writes a revocation to all shards but the one in which sign-ins look for it.
+// deliverRevocation delivers a revocation to the shard in which sign-ins look for it.
+func (a *Accounts) deliverRevocation(ctx context.Context, x *logpb.Revocation) error {
+	err := a.deliver(ctx, a.ownShard(cmp.Or(x.GetTokenId(), x.GetUser())), &logpb.Command{RevokeTokens: x})
+	if err != nil {
+		return fmt.Errorf("write the revocation: %w", err)
+	}
+	return nil
+}
+
+// copyRevocation delivers a revocation to the other shards.
 func (a *Accounts) copyRevocation(ctx context.Context, x *logpb.Revocation) error {
-	name := cmp.Or(x.GetTokenId(), x.GetUser())
-	return a.inOtherShards(ctx, name, func(ctx context.Context, sh shard.Shard) error { return revokeIn(ctx, sh, x) })
+	return a.deliver(ctx, a.otherShards(cmp.Or(x.GetTokenId(), x.GetUser())), &logpb.Command{RevokeTokens: x})
 }
 
 // RevokeTokenOf is Revoke for one token whose user is known. The token stays valid until its push subscriptions have
@@ -54,7 +58,7 @@ func (a *Accounts) RevokeTokenOf(ctx context.Context, user string, x *logpb.Revo
 	if err := revokeIn(ctx, a.shards.OfUser(user), x); err != nil {
 		return err
 	}
-	if err := revokeIn(ctx, a.revocationShard(x), x); err != nil {
+	if err := a.deliverRevocation(ctx, x); err != nil {
 		return err
 	}
 	return pending(a.copyRevocation(ctx, x))

@@ -62,7 +62,7 @@ func (bs *Bindings) selectByAddress(ctx context.Context, address string) (*logpb
 func (bs *Bindings) provenAccount(ctx context.Context, p Person, b *logpb.Binding) (Account, error) {
 	user := b.GetUser()
 	unproven := fmt.Errorf("%w: %s", ErrUnproven, user)
-	if isSameName := user == p.Name || strings.Contains(user, "@"); !isSameName { // the case of an address is irrelevant
+	if user != p.Name && !strings.Contains(user, "@") { // the case of an address is irrelevant
 		return Account{}, unproven
 	}
 

@@ -22,7 +22,8 @@
 //     that region, and confirms nothing meanwhile. It evicts a cached copy only if another region keeps the file, or no
 //     region has a message with it.
 //   - A file is removed in all regions after its last message was deleted, even if a region or its file storage was
-//     unavailable at the time. A missing file or message never counts as a deletion.
+//     unavailable at the time. A missing file or message never counts as a deletion, and neither does an expiry
+//     while another replica may still have the message.
 //   - While a region may still forward a deleted message, the file's keepers hold the file, which nobody can open. They
 //     remove it within Config.PurgeWithin in any case, and at once when its user is erased.
 //   - A region copies a file only if it may store a conversation with it. Otherwise it streams the file to its client.

@@ -61,6 +61,7 @@ type findings struct {
 	id       string
 	uses     map[string][]*logpb.FileUse // by region: the messages with it that no region knows to be deleted
 	deleted  map[event.Conv]bool         // the conversations in which a message with it was deleted
+	certain  map[event.Conv]bool         // the same conversations, and whether one of their deletions is conclusive
 	holdings map[string]*filespb.Holding // by region
 }
 
@@ -75,7 +76,8 @@ func (x *findings) isDeleted() bool {
 			return false
 		}
 	}
-	return !x.isUsed() && len(x.deleted) > 0
+	isInDoubt := slices.Contains(slices.Collect(maps.Values(x.certain)), false)
+	return !x.isUsed() && len(x.deleted) > 0 && !isInDoubt
 }
 
 // allows reports whether a region may store the file: it may store one of the conversations with the file. A file
@@ -212,7 +214,8 @@ func (f *Files) askRegion(ctx context.Context, name string, q *filespb.LocateReq
 	return client.Locate(ctx, q)
 }
 
-// merge returns the findings for each of ids. A region that has not applied a deletion yet is overruled.
+// merge returns the findings for each of ids. A region that has not applied a deletion yet is overruled. An expiry
+// overrules no region whose members can read the message, because regions may disagree on the retention period.
 func (s survey) merge(ids []string) []*findings {
 	all := make([]*findings, len(ids))
 	byID := make(map[string]*findings, len(ids))
@@ -223,6 +226,7 @@ func (s survey) merge(ids []string) []*findings {
 				id:       id,
 				uses:     make(map[string][]*logpb.FileUse),
 				deleted:  make(map[event.Conv]bool),
+				certain:  make(map[event.Conv]bool),
 				holdings: make(map[string]*filespb.Holding),
 			}
 		}
@@ -233,7 +237,7 @@ func (s survey) merge(ids []string) []*findings {
 		conv event.Conv
 		id   string
 	}
-	isDeleted := make(map[message]bool)
+	isDeleted, isExpired := make(map[message]bool), make(map[message]bool)
 	for name, reply := range s.replies {
 		for _, h := range reply.GetHoldings() {
 			if x := byID[h.GetFile().GetId()]; x != nil {
@@ -241,16 +245,23 @@ func (s survey) merge(ids []string) []*findings {
 			}
 		}
 		for _, u := range reply.GetUses() {
-			if x := byID[u.GetId()]; x != nil && u.GetDeleted() {
-				x.deleted[convOf(u)] = true
-				isDeleted[message{convOf(u), u.GetMessage()}] = true
+			x, m := byID[u.GetId()], message{convOf(u), u.GetMessage()}
+			if x == nil || !u.GetDeleted() {
+				continue
 			}
+			x.deleted[m.conv] = true
+			x.certain[m.conv] = x.certain[m.conv] || s.isConclusive(u)
+			isDeleted[m] = isDeleted[m] || !u.GetIsExpired()
+			isExpired[m] = isExpired[m] || u.GetIsExpired()
 		}
 	}
 
 	for name, reply := range s.replies {
 		for _, u := range reply.GetUses() {
-			if x := byID[u.GetId()]; x != nil && !u.GetDeleted() && !isDeleted[message{convOf(u), u.GetMessage()}] {
+			x, m := byID[u.GetId()], message{convOf(u), u.GetMessage()}
+			isRead := u.GetHasMembers() && u.GetOwner() != "" // so its region's retention decides for itself
+			isOverruled := isDeleted[m] || (isExpired[m] && !isRead)
+			if x != nil && !u.GetDeleted() && !isOverruled {
 				x.uses[name] = append(x.uses[name], u)
 			}
 		}
@@ -355,4 +366,13 @@ func (f *Files) holdings(ctx context.Context, ids []string) ([]*filespb.Holding,
 		return nil, err
 	}
 	return slices.DeleteFunc(found, func(h *filespb.Holding) bool { return h == nil }), nil
+}
+
+// isConclusive reports whether a region that hasn't answered can't contradict the deletion of a message. It may have
+// another message with the file in that conversation, or a longer retention period.
+func (s survey) isConclusive(deletion *logpb.FileUse) bool {
+	if deletion.GetIsPartial() {
+		return len(s.failures) == 0
+	}
+	return !slices.ContainsFunc(deletion.GetReplicas(), func(name string) bool { return s.failures[name] != nil })
 }

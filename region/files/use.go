@@ -23,8 +23,9 @@ type fileUses struct {
 
 func summary(uses []*logpb.FileUse) (s fileUses) {
 	for _, u := range uses {
-		s.isUsed = s.isUsed || !u.GetDeleted()
-		s.wasUsed = s.wasUsed || u.GetDeleted()
+		hasEnded := u.GetDeleted() || u.GetIsGone()
+		s.isUsed = s.isUsed || !hasEnded
+		s.wasUsed = s.wasUsed || hasEnded
 	}
 	return s
 }

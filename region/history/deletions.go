@@ -37,15 +37,10 @@ func (h *History) withOwnDeletions(ctx context.Context, events []*event.Event) (
 
 // dropDeletedPreviews is withOwnDeletions for the texts in the summaries of threads.
 func (h *History) dropDeletedPreviews(ctx context.Context, conv event.Conv, threads []*logpb.ThreadView) error {
-	var previews []*logpb.Preview
+	previews := previewsIn(threads)
 	var ids []event.ID
-	for _, v := range threads {
-		for _, preview := range []*logpb.Preview{v.GetFirst(), v.GetLastReply()} {
-			if preview != nil {
-				previews = append(previews, preview)
-				ids = append(ids, logpb.ToID(preview.GetId()))
-			}
-		}
+	for _, preview := range previews {
+		ids = append(ids, logpb.ToID(preview.GetId()))
 	}
 
 	isDeleted, err := h.deletedAmong(ctx, conv, ids)

@@ -17,6 +17,7 @@
 //
 //   - A page that Read has cut is a nonempty prefix of the whole page. What is out of reach never counts as lost, and
 //     neither does what a region has yet to restore from its database.
+//   - A page for a person has no content that has expired or is being erased, even before that is deleted.
 //   - A page has the same events in every region that has replicated them, wherever they are stored.
 //   - A forward page for a client has no gaps: each lost event is replaced by an event without content.
 //   - A page of entries has each entry's latest edit and newest reactions, in whichever region they are stored.

@@ -51,6 +51,9 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Request, read pa
 		read = pager.pageOfMessages
 	}
 	page, err := read(p, ctx, sh, c, q)
+	if err == nil && q.Purpose == ForPerson {
+		page, err = withoutGone(ctx, sh, c, page, len(q.Messages) > 0)
+	}
 	if awaitsRestore && len(q.Messages) == 0 {
 		page = cutAtLoss(page, q.Query)
 	}

@@ -8,14 +8,15 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // Each request for a conversation's data names the zones that the requesting region holds. The answer includes a pinned
 // room only if its zone is among these, and the room lists that region. A region whose zones have changed
-// reconciles, and gets what was left out. Requests that can bring a new room also name where the region's storage may
-// be: see zones.Zones.Holdings.
+// reconciles, and gets what was left out. One that has left a room's zone still learns which events were deleted.
+// Requests that can bring a new room also name where the region's storage may be: see zones.Zones.Holdings.
 
 // requester is a request that names its region, and the zones that the requesting region holds.
 type requester interface {
@@ -69,10 +70,17 @@ func (s *Service) itemFor(
 		})
 	}
 
-	if isAllowed, err := s.maySend(ctx, to, state.ConvOf(item, state.Version)); !isAllowed {
+	name := to.GetRegion()
+	zone, err := s.region.Zones.ZoneOf(ctx, state.ConvOf(item, state.Version))
+	switch {
+	case err != nil:
 		return nil, err
+	case zones.MayStore(name, to.GetZones(), zone):
+		return item, nil
+	case zone.Allows(name) && feature.BareDeletions.IsIn(s.region.Peers.Info(name).Version): // it may still have a copy
+		return state.BareDeletion(item), nil
 	}
-	return item, nil
+	return nil, nil
 }
 
 // updateZones determines the zones that the reader names in its next requests.

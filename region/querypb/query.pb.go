@@ -202,6 +202,8 @@ type AskRequest struct {
 	//	*AskRequest_Placement
 	//	*AskRequest_KeysInUse
 	//	*AskRequest_Gathered
+	//	*AskRequest_Unfinished
+	//	*AskRequest_Gone
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"`   // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	Reader        string          `protobuf:"bytes,4200,opt,name=reader,proto3" json:"reader,omitempty"` // the user whose client has requested a bulk query, which then waits for its turn
@@ -793,6 +795,24 @@ func (x *AskRequest) GetGathered() *GatheredQuery {
 	return nil
 }
 
+func (x *AskRequest) GetUnfinished() string {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Unfinished); ok {
+			return x.Unfinished
+		}
+	}
+	return ""
+}
+
+func (x *AskRequest) GetGone() *GoneQuery {
+	if x != nil {
+		if x, ok := x.Of.(*AskRequest_Gone); ok {
+			return x.Gone
+		}
+	}
+	return nil
+}
+
 func (x *AskRequest) GetMember() string {
 	if x != nil {
 		return x.Member
@@ -1051,6 +1071,14 @@ type AskRequest_Gathered struct {
 	Gathered *GatheredQuery `protobuf:"bytes,4800,opt,name=gathered,proto3,oneof"`
 }
 
+type AskRequest_Unfinished struct {
+	Unfinished string `protobuf:"bytes,5000,opt,name=unfinished,proto3,oneof"` // the user after whom the page of erasures begins
+}
+
+type AskRequest_Gone struct {
+	Gone *GoneQuery `protobuf:"bytes,5001,opt,name=gone,proto3,oneof"`
+}
+
 func (*AskRequest_LastRow) isAskRequest_Of() {}
 
 func (*AskRequest_Bootstrap) isAskRequest_Of() {}
@@ -1170,6 +1198,10 @@ func (*AskRequest_Placement) isAskRequest_Of() {}
 func (*AskRequest_KeysInUse) isAskRequest_Of() {}
 
 func (*AskRequest_Gathered) isAskRequest_Of() {}
+
+func (*AskRequest_Unfinished) isAskRequest_Of() {}
+
+func (*AskRequest_Gone) isAskRequest_Of() {}
 
 // GatheredQuery has several queries, which the leader answers from one snapshot of its state.
 type GatheredQuery struct {
@@ -3019,6 +3051,8 @@ type AskReply struct {
 	Placement            *logpb.Placement              `protobuf:"bytes,1100,opt,name=placement,proto3" json:"placement,omitempty"`
 	KeysInUse            *logpb.KeysInUse              `protobuf:"bytes,1900,opt,name=keys_in_use,json=keysInUse,proto3" json:"keys_in_use,omitempty"`
 	BusyRetryMs          int64                         `protobuf:"varint,4200,opt,name=busy_retry_ms,json=busyRetryMs,proto3" json:"busy_retry_ms,omitempty"` // if set, a query with a reader got no turn, and may be repeated after this time
+	Unfinished           *logpb.Unfinished             `protobuf:"bytes,5000,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
+	Gone                 []bool                        `protobuf:"varint,5001,rep,packed,name=gone,proto3" json:"gone,omitempty"`
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
@@ -3480,6 +3514,20 @@ func (x *AskReply) GetBusyRetryMs() int64 {
 	return 0
 }
 
+func (x *AskReply) GetUnfinished() *logpb.Unfinished {
+	if x != nil {
+		return x.Unfinished
+	}
+	return nil
+}
+
+func (x *AskReply) GetGone() []bool {
+	if x != nil {
+		return x.Gone
+	}
+	return nil
+}
+
 // Found is as in package commitlog.
 type Found struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
@@ -3766,6 +3814,7 @@ type View struct {
 	HistoryStart    []*logpb.Pos           `protobuf:"bytes,7,rep,name=history_start,json=historyStart,proto3" json:"history_start,omitempty"`
 	RetentionDays   uint32                 `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3" json:"retention_days,omitempty"`
 	ExpiredBefore   int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"`
+	HasErasures     bool                   `protobuf:"varint,5000,opt,name=has_erasures,json=hasErasures,proto3" json:"has_erasures,omitempty"`
 	HistoryRegion   string                 `protobuf:"bytes,8,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
 	Replicas        []string               `protobuf:"bytes,4200,rep,name=replicas,proto3" json:"replicas,omitempty"`
 	HistoryStartTs  int64                  `protobuf:"varint,9,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"`
@@ -3888,6 +3937,13 @@ func (x *View) GetExpiredBefore() int64 {
 		return x.ExpiredBefore
 	}
 	return 0
+}
+
+func (x *View) GetHasErasures() bool {
+	if x != nil {
+		return x.HasErasures
+	}
+	return false
 }
 
 func (x *View) GetHistoryRegion() string {
@@ -4233,11 +4289,56 @@ func (x *EditedMentions) GetMentionsInThreads() uint32 {
 	return 0
 }
 
+// GoneQuery asks for each of some events, which have no content, whether it has expired or is being erased.
+type GoneQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GoneQuery) Reset() {
+	*x = GoneQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GoneQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GoneQuery) ProtoMessage() {}
+
+func (x *GoneQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GoneQuery.ProtoReflect.Descriptor instead.
+func (*GoneQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *GoneQuery) GetEvents() []*logpb.Event {
+	if x != nil {
+		return x.Events
+	}
+	return nil
+}
+
 var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xbf\x18\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x19\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4311,7 +4412,11 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
 	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12!\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12=\n" +
-	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x12\x16\n" +
+	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x12!\n" +
+	"\n" +
+	"unfinished\x18\x88' \x01(\tH\x00R\n" +
+	"unfinished\x121\n" +
+	"\x04gone\x18\x89' \x01(\v2\x1a.parley.query.v1.GoneQueryH\x00R\x04gone\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06member\x12\x17\n" +
 	"\x06reader\x18\xe8  \x01(\tR\x06readerB\x04\n" +
 	"\x02ofJ\x04\b\x10\x10\x11\"F\n" +
@@ -4462,7 +4567,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xd9\x16\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xaa\x17\n" +
 	"\bAskReply\x126\n" +
 	"\bgathered\x18\xc0% \x03(\v2\x19.parley.query.v1.AskReplyR\bgathered\x12\x17\n" +
 	"\x06failed\x18\xc1% \x01(\bR\x06failed\x126\n" +
@@ -4533,7 +4638,11 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
 	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\x12#\n" +
-	"\rbusy_retry_ms\x18\xe8  \x01(\x03R\vbusyRetryMsJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
+	"\rbusy_retry_ms\x18\xe8  \x01(\x03R\vbusyRetryMs\x12:\n" +
+	"\n" +
+	"unfinished\x18\x88' \x01(\v2\x19.parley.log.v1.UnfinishedR\n" +
+	"unfinished\x12\x13\n" +
+	"\x04gone\x18\x89' \x03(\bR\x04goneJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
@@ -4555,7 +4664,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xb7\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xdb\n" +
 	"\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
@@ -4566,7 +4675,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x04head\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\x04head\x127\n" +
 	"\rhistory_start\x18\a \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12&\n" +
 	"\x0eretention_days\x18\x8e\f \x01(\rR\rretentionDays\x12&\n" +
-	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12%\n" +
+	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12\"\n" +
+	"\fhas_erasures\x18\x88' \x01(\bR\vhasErasures\x12%\n" +
 	"\x0ehistory_region\x18\b \x01(\tR\rhistoryRegion\x12\x1b\n" +
 	"\breplicas\x18\xe8  \x03(\tR\breplicas\x12(\n" +
 	"\x10history_start_ts\x18\t \x01(\x03R\x0ehistoryStartTs\x12&\n" +
@@ -4614,7 +4724,9 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"read_ahead\x18\xa8\r \x03(\v2\x12.parley.log.v1.PosR\treadAhead\"\\\n" +
 	"\x0eEditedMentions\x12\x1a\n" +
 	"\bmentions\x18\x01 \x01(\rR\bmentions\x12.\n" +
-	"\x13mentions_in_threads\x18\x02 \x01(\rR\x11mentionsInThreadsB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
+	"\x13mentions_in_threads\x18\x02 \x01(\rR\x11mentionsInThreads\"9\n" +
+	"\tGoneQuery\x12,\n" +
+	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06eventsB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
 
 var (
 	file_region_querypb_query_proto_rawDescOnce sync.Once
@@ -4629,7 +4741,7 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 }
 
 var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 36)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
 var file_region_querypb_query_proto_goTypes = []any{
 	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
 	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
@@ -4669,51 +4781,53 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*View)(nil),                       // 35: parley.query.v1.View
 	(*Unread)(nil),                     // 36: parley.query.v1.Unread
 	(*EditedMentions)(nil),             // 37: parley.query.v1.EditedMentions
-	(*logpb.ListQuery)(nil),            // 38: parley.log.v1.ListQuery
-	(*logpb.RoamersQuery)(nil),         // 39: parley.log.v1.RoamersQuery
-	(*logpb.Revocation)(nil),           // 40: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 41: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 42: parley.log.v1.LoginsQuery
-	(*logpb.ActivityQuery)(nil),        // 43: parley.log.v1.ActivityQuery
-	(*logpb.RoomsQuery)(nil),           // 44: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 45: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 46: parley.log.v1.Report
-	(*logpb.SignedSets)(nil),           // 47: parley.log.v1.SignedSets
-	(*logpb.RetentionQuery)(nil),       // 48: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 49: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 50: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 51: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 52: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 53: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 54: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 55: parley.log.v1.LinkPosition
-	(*logpb.Roster)(nil),               // 56: parley.log.v1.Roster
-	(*logpb.Event)(nil),                // 57: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 58: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 59: parley.log.v1.Member
-	(*logpb.ReadMark)(nil),             // 60: parley.log.v1.ReadMark
-	(*logpb.ConversationSnapshot)(nil), // 61: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 62: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 63: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 64: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 65: parley.log.v1.RetentionReply
-	(*logpb.Changes)(nil),              // 66: parley.log.v1.Changes
-	(*logpb.Bot)(nil),                  // 67: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 68: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 69: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 70: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 71: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 72: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 73: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 74: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 75: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 76: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 77: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 78: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 79: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 80: parley.log.v1.KeysInUse
-	(*logpb.Grace)(nil),                // 81: parley.log.v1.Grace
-	(*logpb.RoomSettings)(nil),         // 82: parley.log.v1.RoomSettings
+	(*GoneQuery)(nil),                  // 38: parley.query.v1.GoneQuery
+	(*logpb.ListQuery)(nil),            // 39: parley.log.v1.ListQuery
+	(*logpb.RoamersQuery)(nil),         // 40: parley.log.v1.RoamersQuery
+	(*logpb.Revocation)(nil),           // 41: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 42: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 43: parley.log.v1.LoginsQuery
+	(*logpb.ActivityQuery)(nil),        // 44: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 45: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 46: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 47: parley.log.v1.Report
+	(*logpb.SignedSets)(nil),           // 48: parley.log.v1.SignedSets
+	(*logpb.RetentionQuery)(nil),       // 49: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 50: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 51: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 52: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 53: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 54: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 55: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
+	(*logpb.Roster)(nil),               // 57: parley.log.v1.Roster
+	(*logpb.Event)(nil),                // 58: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 59: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 60: parley.log.v1.Member
+	(*logpb.ReadMark)(nil),             // 61: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 62: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 63: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 64: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 65: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 66: parley.log.v1.RetentionReply
+	(*logpb.Changes)(nil),              // 67: parley.log.v1.Changes
+	(*logpb.Bot)(nil),                  // 68: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 69: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 70: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 71: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 72: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 73: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 74: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 75: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 76: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 77: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 78: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 79: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 80: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 81: parley.log.v1.KeysInUse
+	(*logpb.Unfinished)(nil),           // 82: parley.log.v1.Unfinished
+	(*logpb.Grace)(nil),                // 83: parley.log.v1.Grace
+	(*logpb.RoomSettings)(nil),         // 84: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	26,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -4726,113 +4840,116 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	20,  // 7: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
 	18,  // 8: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
 	5,   // 9: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	38,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	39,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
 	19,  // 11: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	39,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
-	40,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	40,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
+	41,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
 	15,  // 14: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
 	16,  // 15: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
 	12,  // 16: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
 	14,  // 17: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	41,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	42,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	42,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	43,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
 	13,  // 20: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
 	4,   // 21: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	43,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
-	44,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	44,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	45,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
 	25,  // 24: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
 	24,  // 25: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
-	45,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	46,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
 	25,  // 27: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	45,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
-	46,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	47,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
+	46,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
+	47,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	48,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
 	11,  // 31: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	48,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	49,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
 	3,   // 33: parley.query.v1.AskRequest.gathered:type_name -> parley.query.v1.GatheredQuery
-	2,   // 34: parley.query.v1.GatheredQuery.queries:type_name -> parley.query.v1.AskRequest
-	0,   // 35: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	35,  // 36: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	7,   // 37: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	49,  // 38: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	50,  // 39: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	8,   // 40: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	51,  // 41: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
-	1,   // 42: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	5,   // 43: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	6,   // 44: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	17,  // 45: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
-	52,  // 46: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
-	52,  // 47: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
-	52,  // 48: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	52,  // 49: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	52,  // 50: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	52,  // 51: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
-	30,  // 52: parley.query.v1.AskReply.gathered:type_name -> parley.query.v1.AskReply
-	53,  // 53: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	54,  // 54: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	55,  // 55: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	52,  // 56: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	56,  // 57: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
-	57,  // 58: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	35,  // 59: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	58,  // 60: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	59,  // 61: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	60,  // 62: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	61,  // 63: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	62,  // 64: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	52,  // 65: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	50,  // 66: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	40,  // 67: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	63,  // 68: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	6,   // 69: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	64,  // 70: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	47,  // 71: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	65,  // 72: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	34,  // 73: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	17,  // 74: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	66,  // 75: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
-	67,  // 76: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	68,  // 77: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	69,  // 78: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	70,  // 79: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	71,  // 80: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	72,  // 81: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	49,  // 82: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	73,  // 83: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	74,  // 84: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	75,  // 85: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	31,  // 86: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	76,  // 87: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	77,  // 88: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	78,  // 89: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	52,  // 90: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
-	52,  // 91: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	51,  // 92: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	79,  // 93: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	80,  // 94: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	33,  // 95: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	32,  // 96: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	57,  // 97: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	57,  // 98: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	59,  // 99: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	52,  // 100: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	52,  // 101: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	57,  // 102: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	57,  // 103: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	57,  // 104: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	52,  // 105: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	81,  // 106: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
-	36,  // 107: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	82,  // 108: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	51,  // 109: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	37,  // 110: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	52,  // 111: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
-	112, // [112:112] is the sub-list for method output_type
-	112, // [112:112] is the sub-list for method input_type
-	112, // [112:112] is the sub-list for extension type_name
-	112, // [112:112] is the sub-list for extension extendee
-	0,   // [0:112] is the sub-list for field type_name
+	38,  // 34: parley.query.v1.AskRequest.gone:type_name -> parley.query.v1.GoneQuery
+	2,   // 35: parley.query.v1.GatheredQuery.queries:type_name -> parley.query.v1.AskRequest
+	0,   // 36: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
+	35,  // 37: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	7,   // 38: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	50,  // 39: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	51,  // 40: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	8,   // 41: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	52,  // 42: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	1,   // 43: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
+	5,   // 44: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	6,   // 45: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	17,  // 46: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	53,  // 47: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
+	53,  // 48: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
+	53,  // 49: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	53,  // 50: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	53,  // 51: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	53,  // 52: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
+	30,  // 53: parley.query.v1.AskReply.gathered:type_name -> parley.query.v1.AskReply
+	54,  // 54: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	55,  // 55: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	56,  // 56: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	53,  // 57: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	57,  // 58: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
+	58,  // 59: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	35,  // 60: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	59,  // 61: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	60,  // 62: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	61,  // 63: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	62,  // 64: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	63,  // 65: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	53,  // 66: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	51,  // 67: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	41,  // 68: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	64,  // 69: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	6,   // 70: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	65,  // 71: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	48,  // 72: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	66,  // 73: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	34,  // 74: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	17,  // 75: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	67,  // 76: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	68,  // 77: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	69,  // 78: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	70,  // 79: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	71,  // 80: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	72,  // 81: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	73,  // 82: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	50,  // 83: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	74,  // 84: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	75,  // 85: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	76,  // 86: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	31,  // 87: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	77,  // 88: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	78,  // 89: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	79,  // 90: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	53,  // 91: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
+	53,  // 92: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	52,  // 93: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	80,  // 94: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	81,  // 95: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	82,  // 96: parley.query.v1.AskReply.unfinished:type_name -> parley.log.v1.Unfinished
+	33,  // 97: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	32,  // 98: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	58,  // 99: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	58,  // 100: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	60,  // 101: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	53,  // 102: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	53,  // 103: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	58,  // 104: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	58,  // 105: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	58,  // 106: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	53,  // 107: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	83,  // 108: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
+	36,  // 109: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	84,  // 110: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	52,  // 111: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	37,  // 112: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	53,  // 113: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
+	58,  // 114: parley.query.v1.GoneQuery.events:type_name -> parley.log.v1.Event
+	115, // [115:115] is the sub-list for method output_type
+	115, // [115:115] is the sub-list for method input_type
+	115, // [115:115] is the sub-list for extension type_name
+	115, // [115:115] is the sub-list for extension extendee
+	0,   // [0:115] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -4901,6 +5018,8 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Placement)(nil),
 		(*AskRequest_KeysInUse)(nil),
 		(*AskRequest_Gathered)(nil),
+		(*AskRequest_Unfinished)(nil),
+		(*AskRequest_Gone)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -4908,7 +5027,7 @@ func file_region_querypb_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   36,
+			NumMessages:   37,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -184,6 +184,9 @@ func (h *hit) message(r state.Reader, user string) (*commitlog.FoundMessage, err
 	if err != nil || e == nil || e.Kind != event.KindMessage || e.IsDeleted() {
 		return nil, err
 	}
+	if isGone, err := r.IsGone(e); err != nil || isGone {
+		return nil, err
+	}
 
 	edit, err := r.LatestEditOf(e)
 	if err != nil {

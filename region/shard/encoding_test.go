@@ -44,6 +44,8 @@ func examples(f *fixture) []example {
 		call(shard.Shard.ReadPositions),
 		call(shard.Shard.Roster),
 		call(shard.Shard.NodeLists),
+		call(shard.Shard.Unfinished, ""),
+		call(shard.Shard.AreGone, []*event.Event{{Origin: "aa.x", Seq: 1, From: "cyd", Kind: event.KindMessage}}),
 		call(shard.Shard.Confirmation, "bb"),
 
 		call(shard.Shard.Home, "ann"),

@@ -65,6 +65,7 @@ func (f *fixture) addUsers() {
 		{Seen: &logpb.Seen{Users: []string{"ann"}}},
 		{Failover: &logpb.Failover{Region: "bb", Active: true}},
 		{PutAccount: &logpb.Account{User: "cyd", Deactivated: 1}},
+		{PutErasure: &logpb.Erasure{User: "cyd", Ts: 1, Regions: []string{"bb"}}},
 		{RevokeTokens: &logpb.Revocation{TokenId: "stolen"}},
 		{PutBot: &logpb.Bot{User: "ann:ci", Hash: make([]byte, 32)}},
 		{SetBinding: &logpb.Binding{User: "ann", Issuer: issuer, Subject: state.HashSubject(issuer, "1")}},

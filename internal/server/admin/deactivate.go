@@ -3,11 +3,13 @@ package admin
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/region/accounts"
 )
 
 var (
@@ -38,15 +40,25 @@ func (c *Client) DeactivateKeepingInvitations(ctx context.Context, user string) 
 }
 
 func (b *Backend) deactivate(ctx context.Context, req deactivateRequest) (AccountResult, error) {
-	if err := b.applyDeactivation(ctx, req); err != nil {
+	err := b.applyDeactivation(ctx, req)
+	if err != nil && !errors.Is(err, accounts.ErrPending) {
 		return AccountResult{}, err
 	}
-	return b.describeAccountChange(ctx, req.User), nil
+
+	result := b.describeAccountChange(ctx, req.User)
+	if err != nil {
+		result.Pending = append(result.Pending, PendingRegion{Region: b.RegionName, Why: err.Error()})
+		sortPending(result.Pending)
+	}
+	return result, nil
 }
 
 // deactivateAccount deactivates a user as part of another command.
 func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
-	return b.applyDeactivation(ctx, deactivateRequest{User: user})
+	if err := b.applyDeactivation(ctx, deactivateRequest{User: user}); !errors.Is(err, accounts.ErrPending) {
+		return err
+	}
+	return nil
 }
 
 // applyDeactivation deactivates a user. It continues if the operator disconnects, so that no shard is left out.
@@ -88,8 +100,8 @@ func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResul
 
 // explainIncomplete adds the remedy to the error of a change that only some shards may have applied.
 func explainIncomplete(err error) error {
-	if err == nil {
-		return nil
+	if err == nil || errors.Is(err, accounts.ErrPending) {
+		return err
 	}
 	return fmt.Errorf("incomplete: run the same command again: %w", err)
 }

@@ -2,8 +2,10 @@ package admin
 
 import (
 	"context"
+	"errors"
 
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/peers"
 )
 
@@ -23,7 +25,9 @@ type EraseRequest struct {
 // EraseResult counts the events that were deleted, or would be.
 type EraseResult struct {
 	Events int    `json:"events"`
-	Error  string `json:"error,omitempty"` // why there may be more
+	Error  string `json:"error,omitempty"` // why there may be more, which takes another command
+	// Pending has the regions that will finish the erasure by themselves.
+	Pending []PendingRegion `json:"pending,omitempty"`
 }
 
 // Erase deactivates a user, and permanently deletes their content in all regions.
@@ -40,6 +44,9 @@ func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResu
 		if err := b.deactivateAccount(ctx, req.User); err != nil {
 			return result, err
 		}
+		if result, err := b.eraseOnRecord(ctx, req.User, home); !errors.Is(err, feature.ErrNotFinalized) {
+			return result, err
+		}
 	}
 
 	result.Events, err = b.Region.Eraser.Erase(ctx, req.User, req.OnlyCount)
@@ -50,4 +57,14 @@ func (b *Backend) erase(ctx context.Context, req EraseRequest) (result EraseResu
 		result.Error = err.Error()
 	}
 	return result, nil
+}
+
+func (b *Backend) eraseOnRecord(ctx context.Context, user, home string) (EraseResult, error) {
+	events, left, err := b.Region.Eraser.EraseOnRecord(ctx, user, home)
+	result := EraseResult{Events: events}
+	for name, why := range left {
+		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: why.Error()})
+	}
+	sortPending(result.Pending)
+	return result, err
 }

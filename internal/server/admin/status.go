@@ -48,6 +48,8 @@ type Status struct {
 	SignUp *signup.Status `json:"sign_up,omitempty"`
 	// MatchesNamesUntil is set while single sign-on opens an unbound account by its name.
 	MatchesNamesUntil time.Time `json:"matches_names_until,omitzero"`
+	// Erasures has the regions that have yet to complete erasures, with the least number of users.
+	Erasures map[string]int `json:"erasures,omitempty"`
 
 	// Differences is the result of CompareSettings.
 	Differences []Difference `json:"differences,omitempty"`
@@ -150,6 +152,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 	})
 	queries.Go(func() { s.SignUp, _ = b.Region.SignUp.Status(ctx) }) // s.Region shows why it fails
 	queries.Go(func() { s.MatchesNamesUntil = b.matchesNamesUntil(ctx) })
+	queries.Go(func() { s.Erasures, _ = b.Region.Eraser.Unfinished(ctx) }) // s.Region shows why it fails
 	var probes map[string]string
 	queries.Go(func() { probes, _ = b.Latency.LatestProbes(ctx, probesWithin) }) // s.Region shows why it fails
 	var settings map[string]regionSettings

@@ -103,6 +103,7 @@ var statusFields = map[string]rule{
 	"residency.setting":                  keep,
 	"residency.why":                      keepPhrases,
 	"residency.effect":                   keepPhrases,
+	"erasures.key":                       keep,
 	"sign_up.regions":                    keep,
 	"sign_up.waiting":                    keepPhrases,
 }

@@ -70,6 +70,7 @@ func Problems(s *admin.Status) []Problem {
 	l.addConfiguration(s)
 	l.addPendingSettings(s)
 	l.addHomes(s)
+	l.addErasures(s.Erasures)
 	l.addSignUp(s.SignUp)
 	l.addNameMatching(s.MatchesNamesUntil)
 	l.addUpgrade(s)

@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -19,11 +20,16 @@ func Execute(t testing.TB, s shard.Shard, cmd *logpb.Command) event.ID {
 	return result.ID
 }
 
-// Leaderless is a shard without a leader. Its queries fail.
+// Leaderless is a shard without a leader. Its queries and commands fail.
 type Leaderless struct {
 	shard.Client
 
 	Waits bool // queries first wait until the caller gives up
+}
+
+// AppendSync implements shard.Client.
+func (Leaderless) AppendSync(context.Context, *logpb.Command) (state.Result, error) {
+	return state.Result{}, shard.ErrUnavailable
 }
 
 // Query implements shard.Client.

@@ -158,7 +158,9 @@ func TestUpgradeKeepsMatchingNamesForAWhile(t *testing.T) {
 		require.Equal(t, "ann", aa.signInAs("1", "ann"))
 
 		require.NoError(t, aa.Bindings.KeepMatchingNames(w.ctx, issuer))
-		aa.finalizeUpgrade()
+		aa.nodes.EntryVersion = 0
+		aa.restart()
+		w.finalize()
 		require.Equal(t, "ben", aa.signInAs("2", "ben"))
 		until, err := aa.Bindings.MatchesNamesUntil(w.ctx, issuer)
 		require.NoError(t, err)

@@ -15,7 +15,7 @@ func TestCommandsNeverCorrectAUsername(t *testing.T) {
 		w.bb.nodes.SignIn("dana")
 		w.bb.nodes.SignIn("Eve")
 		w.aa.nodes.SignIn("eve")
-		w.aa.addAdministrator("root")
+		w.aa.addAdministrator("abe")
 		api := w.aa.nodes.Admin()
 		deactivate := func(typed string) bool {
 			result, err := api.Deactivate(w.ctx, typed)
@@ -29,7 +29,7 @@ func TestCommandsNeverCorrectAUsername(t *testing.T) {
 		}
 		_, err := api.Deactivate(w.ctx, "Dana")
 		require.ErrorContains(t, err, "no user is named Dana: did you mean dana?")
-		require.Contains(t, w.aa.administer("root", "/erase", map[string]any{"user": "Dana"}), "did you mean dana?")
+		require.Contains(t, w.aa.administer("abe", "/erase", map[string]any{"user": "Dana"}), "did you mean dana?")
 		literal := *api
 		literal.IsExact = true
 		result, err := literal.Deactivate(w.ctx, "Dana")

@@ -198,6 +198,7 @@ func TestOnlyRegistrationCreatesUsers(t *testing.T) {
 		for _, user := range []string{"Cid", "bea", state.ProbePrefix + "aa"} {
 			require.Equal(t, http.StatusOK, aa.tryToken(w.Token(user, "")), user)
 		}
+		aa.matchNames()
 		require.Equal(t, "Cid", bb.signInAs("3", "Cid"))
 		code, response := aa.api(http.MethodPost, "/v1/bots", w.Token("ann", "aa"), `{"name": "helper"}`)
 		require.Equal(t, http.StatusOK, code, response)

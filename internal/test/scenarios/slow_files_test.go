@@ -199,7 +199,12 @@ func TestOperatorBacksUpOverNarrowLink(t *testing.T) {
 		require.Greater(t, result.Bytes, int64(len(content)))
 
 		// Another operator stops reading meanwhile.
-		unread, err := w.HTTP.Post(operator.URL+"/copy-files", "application/json", strings.NewReader("{}"))
+		copyFiles := operator.URL + "/copy-files"
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodPost, copyFiles, strings.NewReader("{}"))
+		require.NoError(t, err)
+		request.Header = w.Region("aa").AdminHeader()
+		request.Header.Set("Content-Type", "application/json")
+		unread, err := w.HTTP.Do(request)
 		require.NoError(t, err)
 		defer unread.Body.Close()
 		requireEndsAfterCut(t, w.WAN, 5*time.Minute, func() error {

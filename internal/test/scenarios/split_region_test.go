@@ -114,8 +114,9 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		deactivated, err := other.Deactivate(w.ctx, name)
 		require.NoError(t, err)
 		assert.Equal(t, []string{"aa"}, pendingRegions(deactivated.Pending))
-		_, err = near.Deactivate(w.ctx, name)
-		require.ErrorContains(t, err, "incomplete")
+		deactivated, err = near.Deactivate(w.ctx, name)
+		require.NoError(t, err)
+		assert.Contains(t, pendingRegions(deactivated.Pending), "aa")
 		_, err = halves[1][0].Admin().Deactivate(w.ctx, name)
 		require.ErrorContains(t, err, "incomplete", "without the user's shard, which records the decision")
 
@@ -129,6 +130,41 @@ func TestRevocationIsPendingWhileARegionIsSplit(t *testing.T) {
 		case <-w.ctx.Done():
 			t.Fatal("the session is still open after the heal")
 		}
+	})
+}
+
+// The shards of a region don't read each other's logs, and there is no other region to pass the change on.
+func TestShardGetsWhatItHasMissedInASplit(t *testing.T) {
+	run(t, placed("aa"), func(t *testing.T, w *world) {
+		halves, revoked, erased := w.halves(), userInShard0("amy"), userInShard0("ann")
+		tea := w.open(erased)
+		for tea.id.Shard(2) != 1 {
+			tea = w.open(erased)
+		}
+		message := w.aa.say(tea, erased, "a secret")
+		near := halves[0][0].Admin()
+
+		w.split(halves)
+		result, err := near.Revoke(w.ctx, admin.RevokeRequest{User: revoked})
+		require.NoError(t, err)
+		require.Equal(t, []string{"aa"}, pendingRegions(result.Pending))
+		erasure, err := near.Erase(w.ctx, admin.EraseRequest{User: erased})
+		require.NoError(t, err)
+		require.Equal(t, []string{"aa"}, pendingRegions(erasure.Pending))
+
+		w.Heal()
+		missed := w.aa.Shards()[1]
+		w.Eventually("shard 1 has the revocation and the deactivation", func() bool {
+			x, _ := missed.Revocation(w.ctx, &logpb.Revocation{User: revoked})
+			account, _ := missed.Account(w.ctx, erased)
+			return x != nil && account.GetDeactivated() > 0
+		})
+		w.Eventually("shard 1 has erased the message", func() bool { return !w.aa.stores(tea, message) })
+		w.waitForErasures()
+		w.Eventually("no errand is left", func() bool {
+			left, err := w.aa.Shards()[0].Unfinished(w.ctx, "")
+			return err == nil && !left.GetHasErrands()
+		})
 	})
 }
 

@@ -90,14 +90,6 @@ func (s *site) removeLost(region string) *admin.RemovalResult {
 	return result
 }
 
-// eraseError erases a user, and returns why that is incomplete.
-func (s *site) eraseError(user string) string {
-	s.t.Helper()
-	result, err := s.nodes.Admin().Erase(s.w.ctx, admin.EraseRequest{User: user})
-	require.NoError(s.t, err)
-	return result.Error
-}
-
 // bb is new, and has the standby aa, which doesn't link it yet.
 func TestOneSidedLinkIsAnOutageThatBothSidesName(t *testing.T) {
 	isLinked := false
@@ -131,17 +123,17 @@ func TestOneSidedLinkIsAnOutageThatBothSidesName(t *testing.T) {
 		require.ErrorContains(t, aa.tryRehome("ben", "aa"), "use a node in that region")
 		_, err = aa.removeRegion(admin.RemovalRequest{Region: "bb", To: "aa", Lost: true})
 		require.ErrorContains(t, err, "bb is not lost")
-		require.Contains(t, aa.eraseError("ben"), "aa has no link to bb")
+		require.Contains(t, fmt.Sprint(aa.erase("ben")), "aa has no link to bb")
 
 		isLinked = true
 		aa.restart()
 		aa.waitForProblem("")
 		bb.waitForProblem("")
-		require.Empty(t, aa.eraseError("ben"))
+		w.waitForErasures()
 	})
 }
 
-func TestErasureIsIncompleteWhileOnlyAPeerLinksARegion(t *testing.T) {
+func TestErasureIsPendingWhileOnlyAPeerLinksARegion(t *testing.T) {
 	worldtest.InVirtualTime(t, func(t *testing.T) {
 		w := newWorld(t, worldtest.Config{}, "cc")
 		w.cc.stop() // before it has added itself to the roster
@@ -149,7 +141,7 @@ func TestErasureIsIncompleteWhileOnlyAPeerLinksARegion(t *testing.T) {
 		w.unlinked = nil
 		w.bb.restart()
 		w.aa.waitForProblem("cc is linked in bb")
-		require.Regexp(t, "^the erasure in cc is incomplete: .*aa has no link to cc", w.aa.eraseError("ann"))
+		require.Regexp(t, `^\[{cc .*aa has no link to cc`, fmt.Sprint(w.aa.erase("ann")))
 
 		all, err := w.aa.nodes.Admin().Regions(w.ctx)
 		require.NoError(t, err)

@@ -89,6 +89,9 @@ func (tr *traces) setUpAccount() {
 
 	failed := &logpb.Newcomers{Users: []*logpb.Newcomer{{User: azalea, Home: "aa"}}, Failed: true}
 	tr.inHerShard(&logpb.Command{Welcomed: failed})
+	erasure := &logpb.Erasure{User: azalea, Ts: 1, Regions: []string{"dd"}} // of a region that is unknown
+	tr.inHerShard(&logpb.Command{PutErasure: erasure})
+	tr.inHerShard(&logpb.Command{PutErrand: &logpb.Errand{Command: &logpb.Command{PutErasure: erasure}}})
 	taken := &logpb.Reservation{User: azalea, Claim: []byte{1}, Region: "aa"}
 	_, err := aa.UserShard(azalea).Execute(ctx, &logpb.Command{ReserveName: taken, RequestId: []byte("retried")})
 	requireRefused(t, state.Conflict, err)

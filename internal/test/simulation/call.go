@@ -111,7 +111,7 @@ func (c *call) asAdministrator(path string, body object, response any) error {
 		return errNotSent
 	}
 	if c.actor() == operator {
-		return c.request(c.ctx, http.MethodPost, region.Admin().URL+path, nil, body, response)
+		return c.request(c.ctx, http.MethodPost, region.Admin().URL+path, region.AdminHeader(), body, response)
 	}
 	return c.overHTTP(http.MethodPost, "/v1/admin"+path, c.token(c.actor()), body, response)
 }

@@ -36,6 +36,10 @@ func erase(c *call) error {
 	if err == nil && result.Error != "" {
 		return fmt.Errorf("incomplete: %s", result.Error)
 	}
+	if err == nil && len(result.Pending) > 0 {
+		c.isOnRecord = true
+		return fmt.Errorf("pending: %v", result.Pending)
+	}
 	if err != nil && strings.Contains(err.Error(), "is not registered") && !c.hasArrived(user) {
 		return fmt.Errorf("%w: %w", errNotSent, err) // there is nobody to erase
 	}
@@ -75,8 +79,8 @@ func (r *run) mayBeErased(user string) bool {
 	})
 }
 
-// mayBePartlyErased reports whether a fault has interrupted an erasure of a user. Until it is repeated, some regions
-// and some kinds of data may be erased, and others not.
+// mayBePartlyErased reports whether a fault has interrupted an erasure of a user. Some regions and some kinds of data
+// may then be erased, and others not.
 func (r *run) mayBePartlyErased(user string) bool {
 	return slices.ContainsFunc(r.erasures, func(d *decision) bool {
 		return d.step.Args[0] == user && d.outcome == unknown
@@ -93,10 +97,11 @@ func (c *call) checkNotErased() {
 	}
 }
 
-// finishErasures repeats the erasures that a fault has left incomplete, as the manual tells operators to do.
+// finishErasures repeats the erasures that have failed. One that is on record needs no second command, unless a
+// destroyed disk may have had the record.
 func (r *run) finishErasures() {
 	for _, d := range r.erasures {
-		if d.outcome != unknown || r.settle() != nil {
+		if d.outcome != unknown || r.willFinish(d) || r.settle() != nil {
 			continue
 		}
 
@@ -106,6 +111,11 @@ func (r *run) finishErasures() {
 			r.report(Violation{Promise: workFinishes, Case: "erasure is incomplete", Detail: detail})
 		}
 	}
+}
+
+// willFinish reports whether an erasure was answered as pending, and no region has lost its disks since.
+func (r *run) willFinish(erasure *decision) bool {
+	return erasure.isOnRecord && !r.hasRecovery(r.lastSettled(erasure.start), r.now)
 }
 
 // isGone reports whether a post's content must be gone, and whether it may be.
@@ -133,6 +143,9 @@ func (r *run) isGone(p *post) (must, may bool) {
 // its return. An erasure visits every region, so it finds even what hasn't been replicated yet.
 func (r *run) hasErased(erasure, d *decision) bool {
 	isEarlier := d.end < erasure.start && !r.hasRecovery(r.lastSettled(erasure.start), erasure.start)
+	if r.willFinish(erasure) && r.lastSettled(r.now+1) > erasure.start {
+		return isEarlier
+	}
 	return isEarlier && erasure.isSafe() && !slices.Contains(erasure.roomsAtRisk, d.room)
 }
 

@@ -41,6 +41,8 @@ type decision struct {
 	content    string // text that it adds to the room, and that only its retries share; may be ""
 	effects    []effect
 	needs      []need
+	// isOnRecord is set for an erasure that some regions had yet to finish.
+	isOnRecord bool
 	// isAtRisk is set if a disk was destroyed that may have had the only copy.
 	isAtRisk bool
 	// marksAtRisk names the users whose thread marks from this decision may have been only on a destroyed disk.

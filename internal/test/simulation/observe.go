@@ -97,7 +97,8 @@ func (r *run) observeAsOperator(ctx context.Context, o observations, region *wor
 // pinned rooms.
 func (r *run) observeReports(ctx context.Context, w witness, region *worldtest.Region) error {
 	var open admin.MessageReports
-	if err := r.request(ctx, http.MethodPost, region.Admin().URL+"/reports", nil, object{}, &open); err != nil {
+	reports := region.Admin().URL + "/reports"
+	if err := r.request(ctx, http.MethodPost, reports, region.AdminHeader(), object{}, &open); err != nil {
 		return err
 	}
 

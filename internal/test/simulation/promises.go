@@ -1,6 +1,7 @@
 package simulation
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -262,6 +263,15 @@ func (r *run) checkIdle(ctx context.Context, region *worldtest.Region) error {
 
 	if s.SignUp != nil && s.SignUp.Waiting != "" {
 		return fmt.Errorf("a change of sign-up is waiting: %s", s.SignUp.Waiting)
+	}
+
+	if len(s.Erasures) > 0 {
+		return fmt.Errorf("erasures are unfinished in %v", slices.Sorted(maps.Keys(s.Erasures)))
+	}
+	for number, sh := range region.Node().Region().Shards() {
+		if left, err := sh.Unfinished(ctx, ""); err != nil || left.GetHasErrands() {
+			return cmp.Or(err, fmt.Errorf("shard %d has errands for other shards", number))
+		}
 	}
 
 	for _, shard := range s.Shards {

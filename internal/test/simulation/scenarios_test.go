@@ -103,6 +103,8 @@ var excludedCommands = map[string]string{
 	"set_keys_in_use": "needs a rotation of the keys for encryption at rest",
 	"keep_records":    "needs records in the format of end-to-end encryption, which the simulation leaves out",
 	"set_placement":   "needs log.replicas, and more voters than a region has here",
+	"put_errand":      "likewise, so that only some shards are unavailable",
+	"end_errand":      "likewise",
 
 	"upgrade": "needs a commit log of an earlier release, which make check-upgrade tests",
 }

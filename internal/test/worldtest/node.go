@@ -6,9 +6,11 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -59,6 +61,13 @@ func (n *Node) URL() string { return "http://" + n.address(edgePort) }
 // Admin returns an operator's client for the node.
 func (n *Node) Admin() *admin.Client {
 	return &admin.Client{URL: "http://" + n.address(adminPort), HTTP: n.region.world.HTTP}
+}
+
+// AdminHeader returns the header with which a request that bypasses Admin presents the node's own credential.
+func (n *Node) AdminHeader() http.Header {
+	text, _ := os.ReadFile(filepath.Join(n.dir(), "admin.credential")) // without it, the node refuses the request
+	_, secret, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
+	return http.Header{"Authorization": {"Bearer " + secret}}
 }
 
 // PeerAddress returns the node's address for other nodes and regions.

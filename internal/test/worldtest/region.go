@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/http"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -90,6 +91,9 @@ func (r *Region) URLs() (all []string) {
 
 // Admin returns an operator's client for a running node.
 func (r *Region) Admin() *admin.Client { return r.firstRunning().Admin() }
+
+// AdminHeader returns Node.AdminHeader for the node of Admin.
+func (r *Region) AdminHeader() http.Header { return r.firstRunning().AdminHeader() }
 
 // Dir returns the directory that has the data of the region's nodes, and its file storage.
 func (r *Region) Dir() string { return filepath.Join(r.world.dir, r.Name) }

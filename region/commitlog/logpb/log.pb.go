@@ -550,8 +550,13 @@ type FileUse struct {
 	Zone           string   `protobuf:"bytes,934,opt,name=zone,proto3" json:"zone,omitempty"`                                           // of a pinned room
 	AllowedRegions []string `protobuf:"bytes,932,rep,name=allowed_regions,json=allowedRegions,proto3" json:"allowed_regions,omitempty"` // likewise
 	HasMembers     bool     `protobuf:"varint,933,opt,name=has_members,json=hasMembers,proto3" json:"has_members,omitempty"`            // the conversation has a member whose home or next home is this region
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	IsGone         bool     `protobuf:"varint,935,opt,name=is_gone,json=isGone,proto3" json:"is_gone,omitempty"`                        // it has expired or is being erased, and only awaits its deletion
+	// The following fields are set only for a deleted message.
+	IsPartial     bool     `protobuf:"varint,936,opt,name=is_partial,json=isPartial,proto3" json:"is_partial,omitempty"` // this region may lack other messages of the conversation
+	IsExpired     bool     `protobuf:"varint,937,opt,name=is_expired,json=isExpired,proto3" json:"is_expired,omitempty"` // this region's retention may have deleted it
+	Replicas      []string `protobuf:"bytes,938,rep,name=replicas,proto3" json:"replicas,omitempty"`                     // with is_expired: the other regions with a replica of the conversation
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *FileUse) Reset() {
@@ -638,6 +643,34 @@ func (x *FileUse) GetHasMembers() bool {
 		return x.HasMembers
 	}
 	return false
+}
+
+func (x *FileUse) GetIsGone() bool {
+	if x != nil {
+		return x.IsGone
+	}
+	return false
+}
+
+func (x *FileUse) GetIsPartial() bool {
+	if x != nil {
+		return x.IsPartial
+	}
+	return false
+}
+
+func (x *FileUse) GetIsExpired() bool {
+	if x != nil {
+		return x.IsExpired
+	}
+	return false
+}
+
+func (x *FileUse) GetReplicas() []string {
+	if x != nil {
+		return x.Replicas
+	}
+	return nil
 }
 
 type Member struct {
@@ -2421,6 +2454,9 @@ type Command struct {
 	UpdateGrace         *GraceUpdate           `protobuf:"bytes,4600,opt,name=update_grace,json=updateGrace,proto3" json:"update_grace,omitempty"`                        // from version 10 on
 	SetDrain            *Drain                 `protobuf:"bytes,4700,opt,name=set_drain,json=setDrain,proto3" json:"set_drain,omitempty"`                                 // without ts; from version 10 on, in shard 0
 	ListNode            *ListedNode            `protobuf:"bytes,4701,opt,name=list_node,json=listNode,proto3" json:"list_node,omitempty"`                                 // from version 10 on, in shard 0
+	PutErasure          *Erasure               `protobuf:"bytes,5000,opt,name=put_erasure,json=putErasure,proto3" json:"put_erasure,omitempty"`                           // from version 11 on
+	PutErrand           *Errand                `protobuf:"bytes,5001,opt,name=put_errand,json=putErrand,proto3" json:"put_errand,omitempty"`                              // from version 11 on
+	EndErrand           *Errand                `protobuf:"bytes,5002,opt,name=end_errand,json=endErrand,proto3" json:"end_errand,omitempty"`                              // from version 11 on
 	AcceptedBy          string                 `protobuf:"bytes,32,opt,name=accepted_by,json=acceptedBy,proto3" json:"accepted_by,omitempty"`                             // the node that received the request, for the traces of its events; from version 4 on
 	RequestId           []byte                 `protobuf:"bytes,60,opt,name=request_id,json=requestId,proto3" json:"request_id,omitempty"`                                // the same for each attempt of a request, at most 16 bytes
 	unknownFields       protoimpl.UnknownFields
@@ -2999,6 +3035,27 @@ func (x *Command) GetSetDrain() *Drain {
 func (x *Command) GetListNode() *ListedNode {
 	if x != nil {
 		return x.ListNode
+	}
+	return nil
+}
+
+func (x *Command) GetPutErasure() *Erasure {
+	if x != nil {
+		return x.PutErasure
+	}
+	return nil
+}
+
+func (x *Command) GetPutErrand() *Errand {
+	if x != nil {
+		return x.PutErrand
+	}
+	return nil
+}
+
+func (x *Command) GetEndErrand() *Errand {
+	if x != nil {
+		return x.EndErrand
 	}
 	return nil
 }
@@ -5255,6 +5312,7 @@ type Envelope struct {
 	Duplicate     *Duplicate             `protobuf:"bytes,4000,opt,name=duplicate,proto3" json:"duplicate,omitempty"`
 	Region        *RegionRecord          `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"`
 	NodeList      *NodeList              `protobuf:"bytes,4700,opt,name=node_list,json=nodeList,proto3" json:"node_list,omitempty"`
+	Erasure       *Erasure               `protobuf:"bytes,5000,opt,name=erasure,proto3" json:"erasure,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -5411,6 +5469,13 @@ func (x *Envelope) GetRegion() *RegionRecord {
 func (x *Envelope) GetNodeList() *NodeList {
 	if x != nil {
 		return x.NodeList
+	}
+	return nil
+}
+
+func (x *Envelope) GetErasure() *Erasure {
+	if x != nil {
+		return x.Erasure
 	}
 	return nil
 }
@@ -7370,6 +7435,7 @@ type ReplicationItem struct {
 	ReadMark      *ReadMark              `protobuf:"bytes,6,opt,name=read_mark,json=readMark,proto3" json:"read_mark,omitempty"` // with destinations, as an event
 	Trace         *DeliveryTrace         `protobuf:"bytes,30,opt,name=trace,proto3" json:"trace,omitempty"`                      // only of an event that was read from the log, not of one that was fetched
 	Envelope      *Envelope              `protobuf:"bytes,7,opt,name=envelope,proto3" json:"envelope,omitempty"`
+	Deleted       *Event                 `protobuf:"bytes,8,opt,name=deleted,proto3" json:"deleted,omitempty"` // from version 11 on: only the ID of a deleted event, for a region that has left its room's zone
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7460,6 +7526,66 @@ func (x *ReplicationItem) GetEnvelope() *Envelope {
 	return nil
 }
 
+func (x *ReplicationItem) GetDeleted() *Event {
+	if x != nil {
+		return x.Deleted
+	}
+	return nil
+}
+
+// Errand is a command for another shard of the region, which couldn't be reached. See state/apply_errands.go.
+type Errand struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Shard         uint32                 `protobuf:"varint,1,opt,name=shard,proto3" json:"shard,omitempty"`
+	Command       *Command               `protobuf:"bytes,2,opt,name=command,proto3" json:"command,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Errand) Reset() {
+	*x = Errand{}
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Errand) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Errand) ProtoMessage() {}
+
+func (x *Errand) ProtoReflect() protoreflect.Message {
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Errand.ProtoReflect.Descriptor instead.
+func (*Errand) Descriptor() ([]byte, []int) {
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
+}
+
+func (x *Errand) GetShard() uint32 {
+	if x != nil {
+		return x.Shard
+	}
+	return 0
+}
+
+func (x *Errand) GetCommand() *Command {
+	if x != nil {
+		return x.Command
+	}
+	return nil
+}
+
 // LostEvents records that missing events up to some heads were searched for in other regions and not found.
 type LostEvents struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -7471,7 +7597,7 @@ type LostEvents struct {
 
 func (x *LostEvents) Reset() {
 	*x = LostEvents{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7483,7 +7609,7 @@ func (x *LostEvents) String() string {
 func (*LostEvents) ProtoMessage() {}
 
 func (x *LostEvents) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[74]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7496,7 +7622,7 @@ func (x *LostEvents) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostEvents.ProtoReflect.Descriptor instead.
 func (*LostEvents) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{74}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *LostEvents) GetConv() []byte {
@@ -7553,7 +7679,7 @@ type Conversation struct {
 
 func (x *Conversation) Reset() {
 	*x = Conversation{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7565,7 +7691,7 @@ func (x *Conversation) String() string {
 func (*Conversation) ProtoMessage() {}
 
 func (x *Conversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[75]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7578,7 +7704,7 @@ func (x *Conversation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Conversation.ProtoReflect.Descriptor instead.
 func (*Conversation) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{75}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *Conversation) GetKind() string {
@@ -7816,7 +7942,7 @@ type Thread struct {
 
 func (x *Thread) Reset() {
 	*x = Thread{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7828,7 +7954,7 @@ func (x *Thread) String() string {
 func (*Thread) ProtoMessage() {}
 
 func (x *Thread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[76]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7841,7 +7967,7 @@ func (x *Thread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Thread.ProtoReflect.Descriptor instead.
 func (*Thread) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{76}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *Thread) GetReplies() uint32 {
@@ -7871,7 +7997,7 @@ type EventRef struct {
 
 func (x *EventRef) Reset() {
 	*x = EventRef{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7883,7 +8009,7 @@ func (x *EventRef) String() string {
 func (*EventRef) ProtoMessage() {}
 
 func (x *EventRef) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[77]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7896,7 +8022,7 @@ func (x *EventRef) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventRef.ProtoReflect.Descriptor instead.
 func (*EventRef) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{77}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *EventRef) GetOrigin() string {
@@ -7940,7 +8066,7 @@ type Replica struct {
 
 func (x *Replica) Reset() {
 	*x = Replica{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7952,7 +8078,7 @@ func (x *Replica) String() string {
 func (*Replica) ProtoMessage() {}
 
 func (x *Replica) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[78]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7965,7 +8091,7 @@ func (x *Replica) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Replica.ProtoReflect.Descriptor instead.
 func (*Replica) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{78}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *Replica) GetRegion() string {
@@ -8012,7 +8138,7 @@ type IdempotencyKey struct {
 
 func (x *IdempotencyKey) Reset() {
 	*x = IdempotencyKey{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8024,7 +8150,7 @@ func (x *IdempotencyKey) String() string {
 func (*IdempotencyKey) ProtoMessage() {}
 
 func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[79]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8037,7 +8163,7 @@ func (x *IdempotencyKey) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IdempotencyKey.ProtoReflect.Descriptor instead.
 func (*IdempotencyKey) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{79}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *IdempotencyKey) GetOrigin() string {
@@ -8126,7 +8252,7 @@ type Meta struct {
 
 func (x *Meta) Reset() {
 	*x = Meta{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8138,7 +8264,7 @@ func (x *Meta) String() string {
 func (*Meta) ProtoMessage() {}
 
 func (x *Meta) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[80]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8151,7 +8277,7 @@ func (x *Meta) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Meta.ProtoReflect.Descriptor instead.
 func (*Meta) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{80}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *Meta) GetApplied() uint64 {
@@ -8374,7 +8500,7 @@ type LinkPosition struct {
 
 func (x *LinkPosition) Reset() {
 	*x = LinkPosition{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8386,7 +8512,7 @@ func (x *LinkPosition) String() string {
 func (*LinkPosition) ProtoMessage() {}
 
 func (x *LinkPosition) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[81]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8399,7 +8525,7 @@ func (x *LinkPosition) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LinkPosition.ProtoReflect.Descriptor instead.
 func (*LinkPosition) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{81}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *LinkPosition) GetOrigin() string {
@@ -8484,7 +8610,7 @@ type Row struct {
 
 func (x *Row) Reset() {
 	*x = Row{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8496,7 +8622,7 @@ func (x *Row) String() string {
 func (*Row) ProtoMessage() {}
 
 func (x *Row) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[82]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8509,7 +8635,7 @@ func (x *Row) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Row.ProtoReflect.Descriptor instead.
 func (*Row) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{82}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *Row) GetConv() []byte {
@@ -8652,7 +8778,7 @@ type ConversationInfo struct {
 
 func (x *ConversationInfo) Reset() {
 	*x = ConversationInfo{}
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8664,7 +8790,7 @@ func (x *ConversationInfo) String() string {
 func (*ConversationInfo) ProtoMessage() {}
 
 func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_region_commitlog_logpb_log_proto_msgTypes[83]
+	mi := &file_region_commitlog_logpb_log_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8677,7 +8803,7 @@ func (x *ConversationInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationInfo.ProtoReflect.Descriptor instead.
 func (*ConversationInfo) Descriptor() ([]byte, []int) {
-	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{83}
+	return file_region_commitlog_logpb_log_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ConversationInfo) GetKind() string {
@@ -8768,7 +8894,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xd1\x05\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xd1\x05\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -8813,7 +8939,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04size\x18\x04 \x01(\x03R\x04size\x12\x14\n" +
 	"\x05width\x18\x05 \x01(\rR\x05width\x12\x16\n" +
 	"\x06height\x18\x06 \x01(\rR\x06height\x12\x18\n" +
-	"\apreview\x18\a \x01(\fR\apreview\"\xda\x01\n" +
+	"\apreview\x18\a \x01(\fR\apreview\"\xd1\x02\n" +
 	"\aFileUse\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x12\n" +
 	"\x04conv\x18\x02 \x01(\fR\x04conv\x12\x18\n" +
@@ -8823,7 +8949,13 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04zone\x18\xa6\a \x01(\tR\x04zone\x12(\n" +
 	"\x0fallowed_regions\x18\xa4\a \x03(\tR\x0eallowedRegions\x12 \n" +
 	"\vhas_members\x18\xa5\a \x01(\bR\n" +
-	"hasMembers\"D\n" +
+	"hasMembers\x12\x18\n" +
+	"\ais_gone\x18\xa7\a \x01(\bR\x06isGone\x12\x1e\n" +
+	"\n" +
+	"is_partial\x18\xa8\a \x01(\bR\tisPartial\x12\x1e\n" +
+	"\n" +
+	"is_expired\x18\xa9\a \x01(\bR\tisExpired\x12\x1b\n" +
+	"\breplicas\x18\xaa\a \x03(\tR\breplicas\"D\n" +
 	"\x06Member\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x12\n" +
@@ -8993,7 +9125,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tPartition\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\tR\x02id\x12\x18\n" +
 	"\aorigins\x18\x02 \x03(\tR\aorigins\x12\x1a\n" +
-	"\breplaces\x18\x03 \x01(\tR\breplaces\"\xe5$\n" +
+	"\breplaces\x18\x03 \x01(\tR\breplaces\"\x8d&\n" +
 	"\aCommand\x123\n" +
 	"\n" +
 	"post_event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\tpostEvent\x12R\n" +
@@ -9097,7 +9229,13 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\ruse_partition\x18\x94# \x01(\v2\x18.parley.log.v1.PartitionR\fusePartition\x12>\n" +
 	"\fupdate_grace\x18\xf8# \x01(\v2\x1a.parley.log.v1.GraceUpdateR\vupdateGrace\x122\n" +
 	"\tset_drain\x18\xdc$ \x01(\v2\x14.parley.log.v1.DrainR\bsetDrain\x127\n" +
-	"\tlist_node\x18\xdd$ \x01(\v2\x19.parley.log.v1.ListedNodeR\blistNode\x12\x1f\n" +
+	"\tlist_node\x18\xdd$ \x01(\v2\x19.parley.log.v1.ListedNodeR\blistNode\x128\n" +
+	"\vput_erasure\x18\x88' \x01(\v2\x16.parley.log.v1.ErasureR\n" +
+	"putErasure\x125\n" +
+	"\n" +
+	"put_errand\x18\x89' \x01(\v2\x15.parley.log.v1.ErrandR\tputErrand\x125\n" +
+	"\n" +
+	"end_errand\x18\x8a' \x01(\v2\x15.parley.log.v1.ErrandR\tendErrand\x12\x1f\n" +
 	"\vaccepted_by\x18  \x01(\tR\n" +
 	"acceptedBy\x12\x1d\n" +
 	"\n" +
@@ -9289,7 +9427,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\tImportEnd\x12\x14\n" +
 	"\x05topic\x18\x01 \x01(\tR\x05topic\x12\x1a\n" +
 	"\barchived\x18\x02 \x01(\bR\barchived\x12\x18\n" +
-	"\adefault\x18\x03 \x01(\bR\adefault\"\xa5\x02\n" +
+	"\adefault\x18\x03 \x01(\bR\adefault\"\xad\x02\n" +
 	"\bUserHome\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x12\x1b\n" +
@@ -9299,7 +9437,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	" \x01(\bR\bexisting\x12+\n" +
 	"\x05trail\x18\xd8\x1d \x01(\v2\x14.parley.log.v1.TrailR\x05trailJ\x04\bZ\x10[J\x06\b\xfc\x02\x10\xfd\x02J\x06\b\x88\x04\x10\x89\x04J\x06\b\xb0\x04\x10\xb1\x04J\x06\b\xee\x05\x10\xef\x05J\x06\b\xb4\x06\x10\xb5\x06J\x06\b\xe6\x06\x10\xe7\x06J\x06\b\x94\n" +
 	"\x10\x95\n" +
-	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1fJ\x06\b\xcc!\x10\xcd!\"\xad\a\n" +
+	"J\x06\b\xdc\v\x10\xdd\vJ\x06\b\x8e\f\x10\x8f\fJ\x06\b\xc0\f\x10\xc1\fJ\x06\b\xd0\x0f\x10\xd1\x0fJ\x06\b\xc8\x1a\x10\xc9\x1aJ\x06\b\xa0\x1f\x10\xa1\x1fJ\x06\b\xcc!\x10\xcd!J\x06\b\x88'\x10\x89'\"\xe0\a\n" +
 	"\bEnvelope\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x12\n" +
 	"\x04home\x18\x02 \x01(\tR\x04home\x129\n" +
@@ -9322,7 +9460,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\texemption\x18\xc8\x1a \x01(\v2\x1c.parley.log.v1.HomeExemptionR\texemption\x127\n" +
 	"\tduplicate\x18\xa0\x1f \x01(\v2\x18.parley.log.v1.DuplicateR\tduplicate\x124\n" +
 	"\x06region\x18\xcc! \x01(\v2\x1b.parley.log.v1.RegionRecordR\x06region\x125\n" +
-	"\tnode_list\x18\xdc$ \x01(\v2\x17.parley.log.v1.NodeListR\bnodeListJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
+	"\tnode_list\x18\xdc$ \x01(\v2\x17.parley.log.v1.NodeListR\bnodeList\x121\n" +
+	"\aerasure\x18\x88' \x01(\v2\x16.parley.log.v1.ErasureR\aerasureJ\x04\b\x03\x10\x04J\x04\b\x04\x10\x05J\x06\b\xf8\n" +
 	"\x10\xf9\n" +
 	"J\x06\b\xd8\x1d\x10\xd9\x1d\"w\n" +
 	"\tDuplicate\x12\x12\n" +
@@ -9515,7 +9654,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x04done\x18\x01 \x01(\bR\x04done\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12&\n" +
 	"\x0ekeeps_position\x18\xb6\a \x01(\bR\rkeepsPosition\x121\n" +
-	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\x8e\x03\n" +
+	"\tpositions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\tpositions\"\xbe\x03\n" +
 	"\x0fReplicationItem\x12*\n" +
 	"\x05event\x18\x01 \x01(\v2\x14.parley.log.v1.EventR\x05event\x12?\n" +
 	"\bsnapshot\x18\x02 \x01(\v2#.parley.log.v1.ConversationSnapshotR\bsnapshot\x12\"\n" +
@@ -9524,7 +9663,11 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\treconcile\x18\x05 \x01(\bR\treconcile\x124\n" +
 	"\tread_mark\x18\x06 \x01(\v2\x17.parley.log.v1.ReadMarkR\breadMark\x122\n" +
 	"\x05trace\x18\x1e \x01(\v2\x1c.parley.log.v1.DeliveryTraceR\x05trace\x123\n" +
-	"\benvelope\x18\a \x01(\v2\x17.parley.log.v1.EnvelopeR\benvelope\"J\n" +
+	"\benvelope\x18\a \x01(\v2\x17.parley.log.v1.EnvelopeR\benvelope\x12.\n" +
+	"\adeleted\x18\b \x01(\v2\x14.parley.log.v1.EventR\adeleted\"P\n" +
+	"\x06Errand\x12\x14\n" +
+	"\x05shard\x18\x01 \x01(\rR\x05shard\x120\n" +
+	"\acommand\x18\x02 \x01(\v2\x16.parley.log.v1.CommandR\acommand\"J\n" +
 	"\n" +
 	"LostEvents\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
@@ -9673,7 +9816,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x12EARLY_RECORDS_DONE\x10\x02\x12\x10\n" +
 	"\fCONVERSATION\x10\x03\x12\x15\n" +
 	"\x11CONVERSATION_DONE\x10\x04\x12\x10\n" +
-	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\fb\x06proto3"
+	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\rb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -9688,7 +9831,7 @@ func file_region_commitlog_logpb_log_proto_rawDescGZIP() []byte {
 }
 
 var file_region_commitlog_logpb_log_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 84)
+var file_region_commitlog_logpb_log_proto_msgTypes = make([]protoimpl.MessageInfo, 85)
 var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(RestoreStep)(0),             // 0: parley.log.v1.RestoreStep
 	(InvitationChange_Step)(0),   // 1: parley.log.v1.InvitationChange.Step
@@ -9766,102 +9909,104 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*ReplicationBatch)(nil),     // 73: parley.log.v1.ReplicationBatch
 	(*Reconciliation)(nil),       // 74: parley.log.v1.Reconciliation
 	(*ReplicationItem)(nil),      // 75: parley.log.v1.ReplicationItem
-	(*LostEvents)(nil),           // 76: parley.log.v1.LostEvents
-	(*Conversation)(nil),         // 77: parley.log.v1.Conversation
-	(*Thread)(nil),               // 78: parley.log.v1.Thread
-	(*EventRef)(nil),             // 79: parley.log.v1.EventRef
-	(*Replica)(nil),              // 80: parley.log.v1.Replica
-	(*IdempotencyKey)(nil),       // 81: parley.log.v1.IdempotencyKey
-	(*Meta)(nil),                 // 82: parley.log.v1.Meta
-	(*LinkPosition)(nil),         // 83: parley.log.v1.LinkPosition
-	(*Row)(nil),                  // 84: parley.log.v1.Row
-	(*ConversationInfo)(nil),     // 85: parley.log.v1.ConversationInfo
-	(*Pos)(nil),                  // 86: parley.log.v1.Pos
-	(*Place)(nil),                // 87: parley.log.v1.Place
-	(*Ban)(nil),                  // 88: parley.log.v1.Ban
-	(*Decision)(nil),             // 89: parley.log.v1.Decision
-	(*Horizon)(nil),              // 90: parley.log.v1.Horizon
-	(*RoomSettings)(nil),         // 91: parley.log.v1.RoomSettings
-	(*Zone)(nil),                 // 92: parley.log.v1.Zone
-	(*Imported)(nil),             // 93: parley.log.v1.Imported
-	(*FieldStamps)(nil),          // 94: parley.log.v1.FieldStamps
-	(*SignUpRule)(nil),           // 95: parley.log.v1.SignUpRule
-	(*Rollback)(nil),             // 96: parley.log.v1.Rollback
-	(*PositionCheck)(nil),        // 97: parley.log.v1.PositionCheck
-	(*Report)(nil),               // 98: parley.log.v1.Report
-	(*AddRecords)(nil),           // 99: parley.log.v1.AddRecords
-	(*SignedSet)(nil),            // 100: parley.log.v1.SignedSet
-	(*Retention)(nil),            // 101: parley.log.v1.Retention
-	(*Measurements)(nil),         // 102: parley.log.v1.Measurements
-	(*AuditEntry)(nil),           // 103: parley.log.v1.AuditEntry
-	(*Seen)(nil),                 // 104: parley.log.v1.Seen
-	(*ExpireRoaming)(nil),        // 105: parley.log.v1.ExpireRoaming
-	(*HomeExemption)(nil),        // 106: parley.log.v1.HomeExemption
-	(*Binding)(nil),              // 107: parley.log.v1.Binding
-	(*Reservation)(nil),          // 108: parley.log.v1.Reservation
-	(*LoginChange)(nil),          // 109: parley.log.v1.LoginChange
-	(*Login)(nil),                // 110: parley.log.v1.Login
-	(*HiddenRoom)(nil),           // 111: parley.log.v1.HiddenRoom
-	(*Newcomers)(nil),            // 112: parley.log.v1.Newcomers
-	(*Account)(nil),              // 113: parley.log.v1.Account
-	(*KeysInUse)(nil),            // 114: parley.log.v1.KeysInUse
-	(*Placement)(nil),            // 115: parley.log.v1.Placement
-	(*Warrant)(nil),              // 116: parley.log.v1.Warrant
-	(*Trail)(nil),                // 117: parley.log.v1.Trail
-	(*Generation)(nil),           // 118: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 119: parley.log.v1.DeliveryTrace
+	(*Errand)(nil),               // 76: parley.log.v1.Errand
+	(*LostEvents)(nil),           // 77: parley.log.v1.LostEvents
+	(*Conversation)(nil),         // 78: parley.log.v1.Conversation
+	(*Thread)(nil),               // 79: parley.log.v1.Thread
+	(*EventRef)(nil),             // 80: parley.log.v1.EventRef
+	(*Replica)(nil),              // 81: parley.log.v1.Replica
+	(*IdempotencyKey)(nil),       // 82: parley.log.v1.IdempotencyKey
+	(*Meta)(nil),                 // 83: parley.log.v1.Meta
+	(*LinkPosition)(nil),         // 84: parley.log.v1.LinkPosition
+	(*Row)(nil),                  // 85: parley.log.v1.Row
+	(*ConversationInfo)(nil),     // 86: parley.log.v1.ConversationInfo
+	(*Pos)(nil),                  // 87: parley.log.v1.Pos
+	(*Place)(nil),                // 88: parley.log.v1.Place
+	(*Ban)(nil),                  // 89: parley.log.v1.Ban
+	(*Decision)(nil),             // 90: parley.log.v1.Decision
+	(*Horizon)(nil),              // 91: parley.log.v1.Horizon
+	(*RoomSettings)(nil),         // 92: parley.log.v1.RoomSettings
+	(*Zone)(nil),                 // 93: parley.log.v1.Zone
+	(*Imported)(nil),             // 94: parley.log.v1.Imported
+	(*FieldStamps)(nil),          // 95: parley.log.v1.FieldStamps
+	(*SignUpRule)(nil),           // 96: parley.log.v1.SignUpRule
+	(*Rollback)(nil),             // 97: parley.log.v1.Rollback
+	(*PositionCheck)(nil),        // 98: parley.log.v1.PositionCheck
+	(*Report)(nil),               // 99: parley.log.v1.Report
+	(*AddRecords)(nil),           // 100: parley.log.v1.AddRecords
+	(*SignedSet)(nil),            // 101: parley.log.v1.SignedSet
+	(*Retention)(nil),            // 102: parley.log.v1.Retention
+	(*Measurements)(nil),         // 103: parley.log.v1.Measurements
+	(*AuditEntry)(nil),           // 104: parley.log.v1.AuditEntry
+	(*Seen)(nil),                 // 105: parley.log.v1.Seen
+	(*ExpireRoaming)(nil),        // 106: parley.log.v1.ExpireRoaming
+	(*HomeExemption)(nil),        // 107: parley.log.v1.HomeExemption
+	(*Binding)(nil),              // 108: parley.log.v1.Binding
+	(*Reservation)(nil),          // 109: parley.log.v1.Reservation
+	(*LoginChange)(nil),          // 110: parley.log.v1.LoginChange
+	(*Login)(nil),                // 111: parley.log.v1.Login
+	(*HiddenRoom)(nil),           // 112: parley.log.v1.HiddenRoom
+	(*Newcomers)(nil),            // 113: parley.log.v1.Newcomers
+	(*Account)(nil),              // 114: parley.log.v1.Account
+	(*KeysInUse)(nil),            // 115: parley.log.v1.KeysInUse
+	(*Placement)(nil),            // 116: parley.log.v1.Placement
+	(*Erasure)(nil),              // 117: parley.log.v1.Erasure
+	(*Warrant)(nil),              // 118: parley.log.v1.Warrant
+	(*Trail)(nil),                // 119: parley.log.v1.Trail
+	(*Generation)(nil),           // 120: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 121: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
-	86,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
+	87,  // 1: parley.log.v1.Event.before:type_name -> parley.log.v1.Pos
 	4,   // 2: parley.log.v1.Event.files:type_name -> parley.log.v1.File
-	86,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
+	87,  // 3: parley.log.v1.Changes.of:type_name -> parley.log.v1.Pos
 	2,   // 4: parley.log.v1.Changes.events:type_name -> parley.log.v1.Event
 	6,   // 5: parley.log.v1.Membership.member:type_name -> parley.log.v1.Member
-	87,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
+	88,  // 6: parley.log.v1.Membership.since:type_name -> parley.log.v1.Place
 	7,   // 7: parley.log.v1.ConversationSnapshot.memberships:type_name -> parley.log.v1.Membership
-	86,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
+	87,  // 8: parley.log.v1.ConversationSnapshot.heads:type_name -> parley.log.v1.Pos
 	12,  // 9: parley.log.v1.ConversationSnapshot.gaps:type_name -> parley.log.v1.Gap
 	13,  // 10: parley.log.v1.ConversationSnapshot.read_marks:type_name -> parley.log.v1.ReadMark
 	11,  // 11: parley.log.v1.ConversationSnapshot.roles:type_name -> parley.log.v1.Role
-	88,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
-	89,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
-	90,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
+	89,  // 12: parley.log.v1.ConversationSnapshot.bans:type_name -> parley.log.v1.Ban
+	90,  // 13: parley.log.v1.ConversationSnapshot.decisions:type_name -> parley.log.v1.Decision
+	91,  // 14: parley.log.v1.ConversationSnapshot.horizon:type_name -> parley.log.v1.Horizon
 	10,  // 15: parley.log.v1.ConversationSnapshot.topic:type_name -> parley.log.v1.Topic
 	9,   // 16: parley.log.v1.ConversationSnapshot.pins:type_name -> parley.log.v1.Pin
-	91,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
-	92,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
-	93,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
-	86,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
-	87,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
-	86,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
+	92,  // 17: parley.log.v1.ConversationSnapshot.settings:type_name -> parley.log.v1.RoomSettings
+	93,  // 18: parley.log.v1.ConversationSnapshot.zone:type_name -> parley.log.v1.Zone
+	94,  // 19: parley.log.v1.ConversationSnapshot.imported:type_name -> parley.log.v1.Imported
+	87,  // 20: parley.log.v1.Pin.event:type_name -> parley.log.v1.Pos
+	88,  // 21: parley.log.v1.Role.since:type_name -> parley.log.v1.Place
+	87,  // 22: parley.log.v1.ReadMark.upto:type_name -> parley.log.v1.Pos
 	19,  // 23: parley.log.v1.ReadMark.dm_settings:type_name -> parley.log.v1.DMSettings
 	14,  // 24: parley.log.v1.ReadMark.thread:type_name -> parley.log.v1.ThreadMark
-	86,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
-	86,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
-	86,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
-	86,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
-	86,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
-	86,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
-	86,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
+	87,  // 25: parley.log.v1.ReadMark.joined:type_name -> parley.log.v1.Pos
+	87,  // 26: parley.log.v1.ThreadMark.root:type_name -> parley.log.v1.Pos
+	87,  // 27: parley.log.v1.ThreadMark.upto:type_name -> parley.log.v1.Pos
+	87,  // 28: parley.log.v1.MarkThread.event:type_name -> parley.log.v1.Pos
+	87,  // 29: parley.log.v1.MarkThread.upto:type_name -> parley.log.v1.Pos
+	87,  // 30: parley.log.v1.ThreadsQuery.events:type_name -> parley.log.v1.Pos
+	87,  // 31: parley.log.v1.ThreadView.root:type_name -> parley.log.v1.Pos
 	18,  // 32: parley.log.v1.ThreadView.first:type_name -> parley.log.v1.Preview
 	18,  // 33: parley.log.v1.ThreadView.last_reply:type_name -> parley.log.v1.Preview
-	86,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
-	86,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
-	86,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
-	94,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	87,  // 34: parley.log.v1.ThreadView.read:type_name -> parley.log.v1.Pos
+	87,  // 35: parley.log.v1.Preview.id:type_name -> parley.log.v1.Pos
+	87,  // 36: parley.log.v1.DMSettings.left:type_name -> parley.log.v1.Pos
+	95,  // 37: parley.log.v1.DMSettings.stamps:type_name -> parley.log.v1.FieldStamps
 	21,  // 38: parley.log.v1.Entry.bootstrap:type_name -> parley.log.v1.Bootstrap
 	23,  // 39: parley.log.v1.Entry.commands:type_name -> parley.log.v1.Command
 	73,  // 40: parley.log.v1.Entry.replicated:type_name -> parley.log.v1.ReplicationBatch
 	33,  // 41: parley.log.v1.Bootstrap.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	95,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	96,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
+	96,  // 42: parley.log.v1.Bootstrap.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	97,  // 43: parley.log.v1.Bootstrap.rollback:type_name -> parley.log.v1.Rollback
 	22,  // 44: parley.log.v1.Bootstrap.partition:type_name -> parley.log.v1.Partition
 	2,   // 45: parley.log.v1.Command.post_event:type_name -> parley.log.v1.Event
 	47,  // 46: parley.log.v1.Command.create_conversation:type_name -> parley.log.v1.ConversationChange
 	47,  // 47: parley.log.v1.Command.create_pinned_room:type_name -> parley.log.v1.ConversationChange
 	48,  // 48: parley.log.v1.Command.import_history:type_name -> parley.log.v1.Import
-	97,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
+	98,  // 49: parley.log.v1.Command.check_position:type_name -> parley.log.v1.PositionCheck
 	47,  // 50: parley.log.v1.Command.add_members:type_name -> parley.log.v1.ConversationChange
 	47,  // 51: parley.log.v1.Command.remove_members:type_name -> parley.log.v1.ConversationChange
 	51,  // 52: parley.log.v1.Command.register_user:type_name -> parley.log.v1.UserHome
@@ -9871,38 +10016,38 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	42,  // 56: parley.log.v1.Command.backfill:type_name -> parley.log.v1.Backfill
 	43,  // 57: parley.log.v1.Command.drop_replica:type_name -> parley.log.v1.DropReplica
 	41,  // 58: parley.log.v1.Command.erase_events:type_name -> parley.log.v1.EraseEvents
-	98,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
-	99,  // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
-	100, // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
-	98,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
+	99,  // 59: parley.log.v1.Command.report_message:type_name -> parley.log.v1.Report
+	100, // 60: parley.log.v1.Command.add_records:type_name -> parley.log.v1.AddRecords
+	101, // 61: parley.log.v1.Command.keep_records:type_name -> parley.log.v1.SignedSet
+	99,  // 62: parley.log.v1.Command.resolve_reports:type_name -> parley.log.v1.Report
 	47,  // 63: parley.log.v1.Command.delete_message:type_name -> parley.log.v1.ConversationChange
-	101, // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
-	102, // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
-	103, // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
-	104, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
-	105, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
-	106, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
+	102, // 64: parley.log.v1.Command.set_retention:type_name -> parley.log.v1.Retention
+	103, // 65: parley.log.v1.Command.measurements:type_name -> parley.log.v1.Measurements
+	104, // 66: parley.log.v1.Command.audit:type_name -> parley.log.v1.AuditEntry
+	105, // 67: parley.log.v1.Command.seen:type_name -> parley.log.v1.Seen
+	106, // 68: parley.log.v1.Command.expire_roaming:type_name -> parley.log.v1.ExpireRoaming
+	107, // 69: parley.log.v1.Command.set_home_exemption:type_name -> parley.log.v1.HomeExemption
 	24,  // 70: parley.log.v1.Command.revoke_tokens:type_name -> parley.log.v1.Revocation
-	107, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
-	107, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
-	108, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
-	108, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
-	109, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
-	110, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
+	108, // 71: parley.log.v1.Command.claim_account:type_name -> parley.log.v1.Binding
+	108, // 72: parley.log.v1.Command.set_binding:type_name -> parley.log.v1.Binding
+	109, // 73: parley.log.v1.Command.reserve_name:type_name -> parley.log.v1.Reservation
+	109, // 74: parley.log.v1.Command.release_name:type_name -> parley.log.v1.Reservation
+	110, // 75: parley.log.v1.Command.change_login:type_name -> parley.log.v1.LoginChange
+	111, // 76: parley.log.v1.Command.merge_login:type_name -> parley.log.v1.Login
 	13,  // 77: parley.log.v1.Command.read_marks:type_name -> parley.log.v1.ReadMark
 	15,  // 78: parley.log.v1.Command.mark_thread:type_name -> parley.log.v1.MarkThread
 	47,  // 79: parley.log.v1.Command.change_room:type_name -> parley.log.v1.ConversationChange
 	47,  // 80: parley.log.v1.Command.configure_room:type_name -> parley.log.v1.ConversationChange
 	47,  // 81: parley.log.v1.Command.administer_room:type_name -> parley.log.v1.ConversationChange
-	111, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
+	112, // 82: parley.log.v1.Command.finalize_deletion:type_name -> parley.log.v1.HiddenRoom
 	71,  // 83: parley.log.v1.Command.join_default_room:type_name -> parley.log.v1.Joins
-	112, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
+	113, // 84: parley.log.v1.Command.welcomed:type_name -> parley.log.v1.Newcomers
 	29,  // 85: parley.log.v1.Command.compact:type_name -> parley.log.v1.Compact
 	39,  // 86: parley.log.v1.Command.reader_position:type_name -> parley.log.v1.ReaderPosition
 	30,  // 87: parley.log.v1.Command.prepare_move:type_name -> parley.log.v1.PrepareMove
 	31,  // 88: parley.log.v1.Command.moving:type_name -> parley.log.v1.Moving
 	32,  // 89: parley.log.v1.Command.failover:type_name -> parley.log.v1.Failover
-	113, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
+	114, // 90: parley.log.v1.Command.put_account:type_name -> parley.log.v1.Account
 	26,  // 91: parley.log.v1.Command.put_bot:type_name -> parley.log.v1.Bot
 	26,  // 92: parley.log.v1.Command.renew_bot:type_name -> parley.log.v1.Bot
 	40,  // 93: parley.log.v1.Command.export_position:type_name -> parley.log.v1.ExportPosition
@@ -9917,145 +10062,151 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	70,  // 102: parley.log.v1.Command.move_invitation:type_name -> parley.log.v1.InvitationMove
 	61,  // 103: parley.log.v1.Command.mail_quota:type_name -> parley.log.v1.MailQuota
 	71,  // 104: parley.log.v1.Command.joins:type_name -> parley.log.v1.Joins
-	95,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	114, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
-	115, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
+	96,  // 105: parley.log.v1.Command.set_sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	115, // 106: parley.log.v1.Command.set_keys_in_use:type_name -> parley.log.v1.KeysInUse
+	116, // 107: parley.log.v1.Command.set_placement:type_name -> parley.log.v1.Placement
 	22,  // 108: parley.log.v1.Command.use_partition:type_name -> parley.log.v1.Partition
 	45,  // 109: parley.log.v1.Command.update_grace:type_name -> parley.log.v1.GraceUpdate
 	35,  // 110: parley.log.v1.Command.set_drain:type_name -> parley.log.v1.Drain
 	37,  // 111: parley.log.v1.Command.list_node:type_name -> parley.log.v1.ListedNode
-	25,  // 112: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
-	86,  // 113: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
-	116, // 114: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	51,  // 115: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	51,  // 116: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	35,  // 117: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
-	37,  // 118: parley.log.v1.NodeList.nodes:type_name -> parley.log.v1.ListedNode
-	34,  // 119: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
-	33,  // 120: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
-	36,  // 121: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
-	86,  // 122: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 123: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	86,  // 124: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 125: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	86,  // 126: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 127: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	86,  // 128: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	92,  // 129: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 130: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 131: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	49,  // 132: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	50,  // 133: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 134: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 135: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	117, // 136: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	24,  // 137: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	54,  // 138: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	107, // 139: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	110, // 140: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	57,  // 141: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	26,  // 142: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	103, // 143: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	101, // 144: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	98,  // 145: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	100, // 146: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	113, // 147: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	67,  // 148: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	106, // 149: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	53,  // 150: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	34,  // 151: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
-	36,  // 152: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
-	86,  // 153: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	86,  // 154: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	94,  // 155: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	55,  // 156: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	54,  // 157: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	55,  // 158: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	62,  // 159: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	63,  // 160: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	60,  // 161: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	94,  // 162: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	118, // 163: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	58,  // 164: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	59,  // 165: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	59,  // 166: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	94,  // 167: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	86,  // 168: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	62,  // 169: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	63,  // 170: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	60,  // 171: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	86,  // 172: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	86,  // 173: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	86,  // 174: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	86,  // 175: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	66,  // 176: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
-	86,  // 177: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
-	86,  // 178: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
-	65,  // 179: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	65,  // 180: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	65,  // 181: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	65,  // 182: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	68,  // 183: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
-	86,  // 184: parley.log.v1.Invitation.seen:type_name -> parley.log.v1.Pos
-	116, // 185: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	69,  // 186: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 187: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	69,  // 188: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 189: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 190: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	75,  // 191: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	74,  // 192: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 193: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	86,  // 194: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 195: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 196: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	76,  // 197: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 198: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	119, // 199: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 200: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	86,  // 201: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	86,  // 202: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	86,  // 203: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	80,  // 204: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	79,  // 205: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 206: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	86,  // 207: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	86,  // 208: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 209: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	91,  // 210: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	92,  // 211: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	93,  // 212: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	90,  // 213: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	44,  // 214: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	86,  // 215: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
-	86,  // 216: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 217: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 218: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	86,  // 219: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	86,  // 220: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 221: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	95,  // 222: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	96,  // 223: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 224: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	83,  // 225: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	97,  // 226: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	83,  // 227: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	85,  // 228: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 229: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 230: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	119, // 231: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 232: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 233: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	86,  // 234: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 235: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 236: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	91,  // 237: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	92,  // 238: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	239, // [239:239] is the sub-list for method output_type
-	239, // [239:239] is the sub-list for method input_type
-	239, // [239:239] is the sub-list for extension type_name
-	239, // [239:239] is the sub-list for extension extendee
-	0,   // [0:239] is the sub-list for field type_name
+	117, // 112: parley.log.v1.Command.put_erasure:type_name -> parley.log.v1.Erasure
+	76,  // 113: parley.log.v1.Command.put_errand:type_name -> parley.log.v1.Errand
+	76,  // 114: parley.log.v1.Command.end_errand:type_name -> parley.log.v1.Errand
+	25,  // 115: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
+	87,  // 116: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
+	118, // 117: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
+	51,  // 118: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	51,  // 119: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	35,  // 120: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
+	37,  // 121: parley.log.v1.NodeList.nodes:type_name -> parley.log.v1.ListedNode
+	34,  // 122: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
+	33,  // 123: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
+	36,  // 124: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
+	87,  // 125: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 126: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	87,  // 127: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 128: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	87,  // 129: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 130: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	87,  // 131: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	93,  // 132: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 133: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 134: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	49,  // 135: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	50,  // 136: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 137: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 138: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	119, // 139: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	24,  // 140: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	54,  // 141: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	108, // 142: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	111, // 143: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	57,  // 144: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	26,  // 145: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	104, // 146: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	102, // 147: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	99,  // 148: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	101, // 149: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	114, // 150: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	67,  // 151: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	107, // 152: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	53,  // 153: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	34,  // 154: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
+	36,  // 155: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
+	117, // 156: parley.log.v1.Envelope.erasure:type_name -> parley.log.v1.Erasure
+	87,  // 157: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	87,  // 158: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	95,  // 159: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	55,  // 160: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	54,  // 161: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	55,  // 162: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	62,  // 163: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	63,  // 164: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 165: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	95,  // 166: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	120, // 167: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	58,  // 168: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	59,  // 169: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	59,  // 170: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	95,  // 171: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	87,  // 172: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	62,  // 173: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	63,  // 174: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 175: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	87,  // 176: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	87,  // 177: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	87,  // 178: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	87,  // 179: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	66,  // 180: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
+	87,  // 181: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
+	87,  // 182: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
+	65,  // 183: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	65,  // 184: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	65,  // 185: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	65,  // 186: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	68,  // 187: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
+	87,  // 188: parley.log.v1.Invitation.seen:type_name -> parley.log.v1.Pos
+	118, // 189: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	69,  // 190: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 191: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	69,  // 192: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 193: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 194: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	75,  // 195: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	74,  // 196: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 197: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	87,  // 198: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 199: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 200: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	77,  // 201: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 202: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	121, // 203: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 204: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	2,   // 205: parley.log.v1.ReplicationItem.deleted:type_name -> parley.log.v1.Event
+	23,  // 206: parley.log.v1.Errand.command:type_name -> parley.log.v1.Command
+	87,  // 207: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	87,  // 208: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	87,  // 209: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	81,  // 210: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	80,  // 211: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 212: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	87,  // 213: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	87,  // 214: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 215: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	92,  // 216: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	93,  // 217: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	94,  // 218: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	91,  // 219: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	44,  // 220: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	87,  // 221: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	87,  // 222: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 223: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 224: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	87,  // 225: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	87,  // 226: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 227: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	96,  // 228: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	97,  // 229: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 230: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	84,  // 231: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	98,  // 232: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	84,  // 233: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	86,  // 234: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 235: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 236: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	121, // 237: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 238: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 239: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	87,  // 240: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 241: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 242: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	92,  // 243: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	93,  // 244: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	245, // [245:245] is the sub-list for method output_type
+	245, // [245:245] is the sub-list for method input_type
+	245, // [245:245] is the sub-list for extension type_name
+	245, // [245:245] is the sub-list for extension extendee
+	0,   // [0:245] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }
@@ -10068,6 +10219,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 	file_region_commitlog_logpb_binding_proto_init()
 	file_region_commitlog_logpb_decision_proto_init()
 	file_region_commitlog_logpb_encryption_proto_init()
+	file_region_commitlog_logpb_erasure_proto_init()
 	file_region_commitlog_logpb_record_sets_proto_init()
 	file_region_commitlog_logpb_fields_proto_init()
 	file_region_commitlog_logpb_import_proto_init()
@@ -10091,7 +10243,7 @@ func file_region_commitlog_logpb_log_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_commitlog_logpb_log_proto_rawDesc), len(file_region_commitlog_logpb_log_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   84,
+			NumMessages:   85,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -56,7 +56,7 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 		if isDeleted, err := t.indexEdit(e); err != nil {
 			return nil, err
 		} else if isDeleted {
-			e = e.Emptied()
+			e = t.emptied(e)
 		}
 	}
 
@@ -82,6 +82,9 @@ func (t *txn) deduplicate(c *conversation, e *event.Event, unusedKey []byte) (*e
 
 	if e, err = t.finishDeletion(c, k, e); err != nil {
 		return nil, err
+	}
+	if t.version >= versionForgottenHashes && e.Said == forgottenHash {
+		k.ContentHash = forgottenHash
 	}
 	return e, cmp.Or(t.putKey(dbKey, k), t.shareCopies(c, k, e))
 }
@@ -158,7 +161,7 @@ func (t *txn) rewriteEvent(c *conversation, id event.ID, change func(*event.Even
 	if err := t.put(eventKey(c.id, id), logpb.FromEvent(e)); err != nil {
 		return err
 	}
-	if err := t.recordFileUses(e, old.Files); err != nil {
+	if err := cmp.Or(t.recordFileUses(e, old.Files), t.forgetKeyHash(e)); err != nil {
 		return err
 	}
 	if err := cmp.Or(t.updateThread(old, e), t.reindexCurrent(old, e)); err != nil {
@@ -224,7 +227,7 @@ func (t *txn) finishDeletion(c *conversation, k *logpb.IdempotencyKey, e *event.
 	if err := t.deleteEditsAndPin(c, e.ID()); err != nil {
 		return nil, err
 	}
-	return e.Emptied(), nil
+	return t.emptied(e), nil
 }
 
 // deleteEvent deletes the event with this ID and its duplicates. If the event has not arrived yet, its deletion is
@@ -296,7 +299,7 @@ func (t *txn) isDeleted(conv event.Conv, id event.ID) (bool, error) {
 // deleteCopies removes the content of all events with the idempotency key k, and of their edits.
 func (t *txn) deleteCopies(c *conversation, k *logpb.IdempotencyKey) error {
 	for _, id := range allCopies(k) {
-		if err := t.rewriteEvent(c, id, (*event.Event).Emptied); err != nil {
+		if err := t.rewriteEvent(c, id, t.emptied); err != nil {
 			return err
 		}
 		if err := t.deleteEditsAndPin(c, id); err != nil {
@@ -322,7 +325,7 @@ func (t *txn) deleteEditsAndPin(c *conversation, id event.ID) error {
 	}
 
 	for _, edit := range edits {
-		if err := t.rewriteEvent(c, edit, (*event.Event).Emptied); err != nil {
+		if err := t.rewriteEvent(c, edit, t.emptied); err != nil {
 			return err
 		}
 	}

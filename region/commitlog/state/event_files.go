@@ -167,7 +167,7 @@ func (r Reader) FileUses(files []string) (uses []*logpb.FileUse, err error) {
 			use := &logpb.FileUse{Id: file, Conv: conv[:], Message: id.String(), Deleted: len(value) > 0}
 			uses = append(uses, use)
 			if use.GetDeleted() {
-				return true, nil
+				return true, r.describeDeletedUse(use, conv, id)
 			}
 			return true, r.describeFileUse(use, conv, id)
 		})
@@ -189,8 +189,30 @@ func (r Reader) describeFileUse(use *logpb.FileUse, conv event.Conv, id event.ID
 	use.AllowedRegions = c.zone.GetRegions()
 	use.HasMembers = c.membersAt(r.region) > 0
 	e, err := r.Event(conv, id)
-	if e != nil {
-		use.Owner = cmp.Or(e.Forwarded, e.From)
+	if err != nil || e == nil {
+		return err
+	}
+
+	use.Owner = cmp.Or(e.Forwarded, e.From)
+	use.IsGone, err = r.IsGone(e)
+	return err
+}
+
+// describeDeletedUse adds the fields that say how much the deletion of a message proves about its file.
+func (r Reader) describeDeletedUse(use *logpb.FileUse, conv event.Conv, id event.ID) error {
+	c, err := r.conversation(conv)
+	if err != nil || c == nil || c.settings.IsDeleted() {
+		return err
+	}
+	use.IsPartial = c.membersAt(r.region) == 0 || len(c.historyStart) > 0
+
+	if c.expiredBefore == 0 {
+		return nil
+	}
+	e, err := r.Event(conv, id)
+	use.IsExpired = e == nil || e.Stamp.TS < c.expiredBefore || id.Seq <= c.expired.Get(id.Origin)
+	if use.GetIsExpired() {
+		use.Replicas = c.replicaRegions(r.region)
 	}
 	return err
 }

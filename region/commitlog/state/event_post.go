@@ -44,7 +44,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		if k.GetDeleted() {
 			t.recordDeletion() // the Raft entry contains the deleted content again
 		}
-		if k.GetContentHash() != e.ContentHash() && !t.isCall(e) {
+		if t.isOtherContent(k, e) && !t.isCall(e) {
 			return refuse(Conflict, "key %q was already used for a different message in this conversation: "+
 				"want a unique key for each message", e.Key), nil
 		}

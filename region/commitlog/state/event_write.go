@@ -36,6 +36,9 @@ func (t *txn) writeEvent(c *conversation, e *event.Event, source eventSource) er
 		return nil
 	}
 
+	if t.version >= versionForgottenHashes && e.IsDeleted() && e.Kind != event.KindDup {
+		e = t.emptied(e) // it may come from an earlier version
+	}
 	e, err := t.withoutErasedTopic(e)
 	if err != nil {
 		return err

@@ -49,9 +49,13 @@ func (r Reader) activityConversation(conv event.Conv, q *logpb.ActivityQuery) (*
 	}, err
 }
 
-// isShown reports whether an event exists, and is neither deleted nor expired.
+// isShown reports whether an event exists, and is neither deleted nor gone.
 func (in *activityConversation) isShown(e *event.Event) bool {
-	return e != nil && !e.IsDeleted() && e.Stamp.TS >= in.expiredBefore
+	if e == nil || e.IsDeleted() {
+		return false
+	}
+	isGone, err := in.isGone(e, in.expiredBefore)
+	return !isGone && err == nil
 }
 
 // ignores reports whether a sender's events are excluded from the activity, because the sender is the user or is

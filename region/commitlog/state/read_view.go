@@ -48,6 +48,7 @@ type View struct {
 
 	RetentionDays uint32 // for how long messages are kept; 0 for forever
 	ExpiredBefore int64  // earlier messages are deleted or about to be, in Unix milliseconds; 0 for none
+	HasErasures   bool   // some events may be gone because of an erasure: see Reader.IsGone. Not in a member's view
 
 	isComplete bool // all fields are set; only Conversations and UpdateConversations use it
 }
@@ -72,6 +73,12 @@ func (r Reader) Conversation(id event.Conv) (*View, error) {
 	if len(c.historyStart) > 0 {
 		v.Replicas = c.replicaRegions(r.region)
 	}
+
+	erasures, err := r.openErasures("", 1)
+	if err != nil {
+		return nil, err
+	}
+	v.HasErasures = len(erasures) > 0
 	return v, r.addDetails(v, c)
 }
 
@@ -123,8 +130,12 @@ func (r Reader) complete(v *View, c *conversation, user string, mark *logpb.Read
 		return nil
 	}
 
+	isShown := func(e *event.Event) bool {
+		isGone, err := r.isGone(e, v.ExpiredBefore)
+		return isShownMessage(e) && !isGone && err == nil
+	}
 	var err error
-	v.LastMessage, err = preview(r.latestWhere(c, RoomMessages, isShownMessage))
+	v.LastMessage, err = preview(r.latestWhere(c, RoomMessages, isShown))
 	return err
 }
 
@@ -249,6 +260,10 @@ func (r Reader) addDetails(v *View, c *conversation) (err error) {
 		if v.LastInRoom, err = preview(r.latestWhere(c, RoomEntries, isInRoom)); err != nil {
 			return err
 		}
+	}
+
+	if err := r.hideGone(v, &v.Last, &v.LastInRoom); err != nil {
+		return err
 	}
 
 	if v.Kind != event.ConvDM {

@@ -110,6 +110,8 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 		case item.GetSnapshot() != nil:
 			refusal, err = p.planSnapshot(item.GetSnapshot())
 		case item.GetReconcile(): // see replicate
+		case item.GetDeleted() != nil && p.t.version >= VersionBareDeletions:
+			refusal = p.planBareDeletion(item.GetDeleted())
 		case item.GetLost() != nil:
 			refusal, err = p.planLost(item.GetLost())
 		case item.GetReadMark().GetThread() != nil && p.t.version >= versionThreads:

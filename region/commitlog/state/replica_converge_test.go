@@ -63,14 +63,16 @@ func expectedOf(said []*event.Event, told ...*event.Event) *expectedConversation
 	for _, e := range said {
 		c := u.classes[e.ID()]
 		edited, isEdit := u.classes[e.Ref]
+		isGone := u.gone[c] || (isEdit && e.Kind == event.KindEdit && u.gone[edited])
 		switch {
-		case isTopic(e) && isDeleted[e.ID()]:
-			e = e.Emptied()
 		case e.ServerMade() || e.IsRoomChange():
+			isGone = isTopic(e) && isDeleted[e.ID()]
 		case first[c] != e && e.Kind != event.KindDelete:
 			e = e.AsDup(first[c].ID())
-		case u.gone[c], isEdit && e.Kind == event.KindEdit && u.gone[edited]:
+		}
+		if isGone {
 			e = e.Emptied()
+			e.Said = forgottenHash
 		}
 		u.events = append(u.events, e)
 	}
@@ -317,6 +319,10 @@ func (s *testRegion) check(conv event.Conv, u *expectedConversation) {
 		if len(e.Basis) == 0 { // an earlier version has dropped it
 			stripped := *want[i]
 			stripped.Basis, want[i] = nil, &stripped
+		}
+		if s.keptHashes && want[i].Said == forgottenHash && e.Said != 0 {
+			hashed := *want[i]
+			hashed.Said, want[i] = e.Said, &hashed
 		}
 		require.Equal(t, wireOf(t, want[i]), wireOf(t, e), "event %d in %s: want %+v, have %+v", i, s.region, want[i], e)
 	}

@@ -193,7 +193,7 @@ func (t *txn) keepStrayDeletion(c *conversation, e *event.Event) error {
 		return nil
 	}
 	if e.HasContent() {
-		e = e.Emptied() // no erasure would find it here
+		e = t.emptied(e) // no erasure would find it here
 	}
 	return t.put(idKey(tableDeletion, c.id, e.ID()), logpb.FromEvent(e))
 }

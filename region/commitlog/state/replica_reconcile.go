@@ -150,8 +150,8 @@ func (r Reader) deletionsFor(region string, add func(*logpb.ReplicationItem)) fu
 			return err
 		}
 
-		if c.membersAt(region) > 0 {
-			return nil // the region fetches the deletion as an event
+		if c.membersAt(region) > 0 && c.zone == nil {
+			return nil // the region fetches the deletion as an event, which it can't after leaving a zone
 		}
 		e, err := r.Event(c.id, id)
 		if e != nil {

@@ -194,6 +194,16 @@ func init() {
 		zone:    neverPinned,
 		content: keptInRow,
 		restore: notRestored("running nodes list themselves again, and the other regions have the rest"),
+	}, {
+		since:   VersionErasures,
+		carrier: carriedIn("_erasures", func(e *logpb.Envelope) **logpb.Erasure { return &e.Erasure }),
+		key:     byUser(tableErasure),
+		merge:   mergedBy(checkErasure, (*txn).mergeErasure),
+		regions: allRegions,
+		nodes:   noNodes,
+		zone:    neverPinned,
+		content: keptInRow,
+		restore: restoreRule{step: restoreRest},
 	}}
 }
 

@@ -61,6 +61,7 @@ func recordExamples(a, b int64) map[string][]ReplicatedRecord {
 			&logpb.AuditEntry{Time: 1, Id: "id", IsFinished: a == 1},
 			report(sharedRoom, nil),
 			&logpb.HomeExemption{User: "settled", IsExempt: b == 2, Ts: a},
+			&logpb.Erasure{User: "erased", Ts: 1 + a/2, Regions: []string{"aa", "bb", "cc"}, Done: []string{"bb", "cc"}[b%2:]},
 			&logpb.RegionRecord{Region: "dd", Generation: uint32(a), IsRemoved: b == 2},
 			&logpb.RegionRecord{
 				Region: "ee", Generation: uint32(a / 3), LostLogs: []string{"ee." + name},

@@ -47,13 +47,15 @@ type testRegion struct {
 	clock   int64
 	ahead   int64 // error of its clock
 	version uint32
-	fs      *vfs.MemFS
-	log     [][]byte // its entries; the first has index 1
-	live    []*Row   // its rows as returned by Apply
-	saved   int      // number of checkpoints
-	copies  []backup
-	founded int
-	parted  map[event.Conv]bool // conversations whose replica was dropped here
+	// keptHashes means that it has applied entries of a version whose deletions keep the hash of the content.
+	keptHashes bool
+	fs         *vfs.MemFS
+	log        [][]byte // its entries; the first has index 1
+	live       []*Row   // its rows as returned by Apply
+	saved      int      // number of checkpoints
+	copies     []backup
+	founded    int
+	parted     map[event.Conv]bool // conversations whose replica was dropped here
 
 	untold map[event.Conv][]string // users whose leaves came while there was no replica, and so have no rows
 }
@@ -114,6 +116,7 @@ func (s *testRegion) entries(from int) []Entry {
 func (s *testRegion) apply(e *logpb.Entry) []Result {
 	s.w.t.Helper()
 	e.Version, e.Now = s.version, s.clock+s.ahead
+	s.keptHashes = s.keptHashes || s.version < versionForgottenHashes
 	data, err := e.MarshalVT()
 	require.NoError(s.w.t, err)
 	s.log = append(s.log, data)

@@ -74,7 +74,7 @@ func (t *txn) withoutErasedTopic(e *event.Event) (*event.Event, error) {
 	}
 	isErased, err := t.has(idKey(tablePendingDeletion, e.Conv, e.ID()))
 	if isErased {
-		e = e.Emptied()
+		e = t.emptied(e)
 	}
 	return e, err
 }
@@ -84,7 +84,7 @@ func (t *txn) withoutErasedTopic(e *event.Event) (*event.Event, error) {
 func (t *txn) eraseTopic(c *conversation, id event.ID, target *event.Event) error {
 	if target != nil && t.isErasableTopic(target) {
 		t.setTopic(c, t.topicOf(target.Emptied()))
-		return errors.Join(t.indexRoom(c), t.rewriteEvent(c, id, (*event.Event).Emptied))
+		return errors.Join(t.indexRoom(c), t.rewriteEvent(c, id, t.emptied))
 	}
 
 	old := c.topic

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
@@ -138,4 +139,32 @@ func (t *txn) addNoticesRow(x *logpb.Notices, region string) error {
 	}
 
 	return t.addRow(&RecordChanged{part}, region)
+}
+
+// BareDeletion returns what a region that has left a room's zone gets of a deletion: only the ID of its target. It
+// returns nil for any other item.
+func BareDeletion(item *logpb.ReplicationItem) *logpb.ReplicationItem {
+	e := item.GetEvent()
+	if e.GetKind() != event.KindDelete {
+		return nil
+	}
+	target := &logpb.Event{Conv: e.GetConv(), Origin: e.GetRefOrigin(), Seq: e.GetRefSeq()}
+	return &logpb.ReplicationItem{Deleted: target}
+}
+
+// planBareDeletion plans to delete an event, if this region has its conversation.
+func (p *itemPlan) planBareDeletion(target *logpb.Event) *Refusal {
+	conv, err := event.ConvFromBytes(target.GetConv())
+	if err := cmp.Or(err, event.CheckOrigin(target.GetOrigin())); err != nil {
+		return refuse(BadRequest, "deleted: %v", err).Refusal
+	}
+
+	p.add(func() error {
+		c, err := p.t.loadConversation(conv)
+		if err != nil || c == nil || c.settings.IsDeleted() {
+			return err
+		}
+		return p.t.deleteEvent(c, event.ID{Origin: target.GetOrigin(), Seq: target.GetSeq()})
+	})
+	return nil
 }

@@ -158,6 +158,13 @@ var (
 var (
 	// user -> Account: users who were ever deactivated, promoted or demoted
 	tableAccount = withUserData('C', kept(Username, keepsOut), exportedAs("account.deactivated"))
+	// user -> Erasure
+	tableErasure = withUserData('|',
+		kept(Username, "a region that returns or is recovered must erase the user too"), notExported(isAdministration))
+	// user -> whether this shard's part is due: the erasures that some region has yet to complete
+	tableOpenErasure = withUserData('}', keptForNow(Username, "until all regions have finished"), notExported(isIndex))
+	// hash of the errand -> Errand
+	tableErrand = withUserData(']', keptForNow(Username, "until the other shard has it"), notExported(isTransient))
 	// 'u' and user, or 't' and token id -> Revocation
 	tableRevocation = withUserData('v', kept(Username, keepsOut), notExported(isAboutSignIn))
 	// expiry, 'u' or 't', user or token ID -> nothing

@@ -476,6 +476,10 @@ func (r Reader) preview(conv event.Conv, id event.ID) (*logpb.Preview, error) {
 	if err != nil || e == nil {
 		return nil, err
 	}
+	if isGone, err := r.IsGone(e); err != nil || isGone {
+		return &logpb.Preview{Id: logpb.FromID(id), From: e.From, Ts: e.Stamp.TS}, err
+	}
+
 	edit, err := r.LatestEdit(conv, id)
 	text := cmp.Or(edit, e).Text
 	text = strings.ToValidUTF8(text[:min(len(text), maxPreview)], "")

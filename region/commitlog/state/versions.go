@@ -336,4 +336,12 @@ const (
 	versionExclusions = 11
 	// VersionPeopleList is the first version whose binaries list the people of a shard: see Reader.people.
 	VersionPeopleList = 11
+	// VersionErasures is the first version that records erasures: see account_erasure.go.
+	VersionErasures = 11
+	// versionErrands is the first version that keeps commands for other shards: see apply_errands.go.
+	versionErrands = 11
+	// VersionBareDeletions is the first version that applies a deletion of which it gets only the target.
+	VersionBareDeletions = 11
+	// versionForgottenHashes is the first version in which a deletion also removes the hashes of the content.
+	versionForgottenHashes = 11
 )

@@ -232,11 +232,11 @@ function erase(admin, user, onChange) {
     isDestructive: true,
     typed: user,
     async run() {
-      const { error } = await admin.send('erase', { user });
+      const { error, pending } = await admin.send('erase', { user });
       onChange({ deactivated: true, online: false, bots: 0 });
       if (error) throw new Error(`Some of their content hasn’t been erased yet. Try again later. (${error})`);
       onChange({ name: '', administrator: false, storage_bytes: undefined });
-      return { message: `${user} was erased.` };
+      return { message: `${user} was erased.`, pending };
     },
   });
 }
