@@ -36,7 +36,7 @@ func TestRemoteDatabaseNeedsAnSSLMode(t *testing.T) {
 }
 
 func TestPasswordThatWouldEndEarlyIsRefusedUnseen(t *testing.T) {
-	for _, password := range []string{"p@canary", "p@ss/canary", "p@ss?canary", "1/canary", "1/a?canary", "1?canary", "1#canary", "%canary"} {
+	for _, password := range []string{"p@canary", "p@ss/canary", "p@ss?canary", "1/canary", "1/a?canary", "1?canary", "1#canary", "%zcanary"} {
 		err := CheckDatabaseURL("postgres://parley:" + password + "@localhost/parley?sslmode=disable")
 		require.ErrorContains(t, err, "write @ as %40", password)
 		require.NotContains(t, err.Error(), "canary")

@@ -100,7 +100,7 @@ func TestManualNamesSettingsThatExist(t *testing.T) {
 		manual, err := os.ReadFile(page)
 		require.NoError(t, err)
 		for _, match := range named.FindAllStringSubmatch(string(manual), -1) {
-			if name := match[1]; !slices.Contains([]string{".key", ".pem", ".json"}, path.Ext(name)) { // not a file
+			if name := match[1]; !slices.Contains([]string{".key", ".pem", ".json", ".credential"}, path.Ext(name)) { // not a file
 				require.Contains(t, known.String(), " "+name+".", page)
 			}
 		}

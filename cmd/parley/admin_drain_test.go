@@ -17,7 +17,7 @@ import (
 func serveVerdict(t *testing.T, verdict admin.DrainVerdict) string {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		assert.True(t, strings.HasSuffix(r.URL.Path, "/drain/check"), r.URL.Path)
+		assert.True(t, r.Method == http.MethodOptions || strings.HasSuffix(r.URL.Path, "/drain/check"), r.URL.Path)
 		w.Header().Set("Content-Type", "application/json")
 		assert.NoError(t, json.NewEncoder(w).Encode(verdict))
 	}))

@@ -16,6 +16,7 @@ func TestRehomeFollowsUsersAndExemptsThem(t *testing.T) {
 	changes := make(chan string, 10)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch body, _ := io.ReadAll(r.Body); {
+		case r.Method == http.MethodOptions: // the search for a credential
 		case r.URL.Path == "/users/visits" && strings.Contains(string(body), "ann"):
 			fmt.Fprintln(w, `{"user":"ann","home":"us-east","to":"eu-west"}`)
 		case r.URL.Path == "/users/visits":

@@ -34,21 +34,20 @@ func TestCommandsSendTheirCredential(t *testing.T) {
 	}
 }
 
-func TestCommandFailsIfAnOldNodeHasActedOnAnotherUser(t *testing.T) {
+// A node of 1.3.0 knows only the first header, without which it would act on a user with another spelling.
+func TestCommandsAskNoNodeToCorrectAName(t *testing.T) {
+	var exact, check string
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("Parley-Exact-User") == "true" {
-			_, _ = io.WriteString(w, `{"unknown":true}`)
-			return
-		}
-		w.Header().Set("Parley-User", "dana")
-		_, _ = io.WriteString(w, "{}")
+		exact, check = r.Header.Get("Parley-Exact-User"), r.Header.Get("Parley-Check-User")
+		_, _ = io.WriteString(w, `{"unknown":true}`)
 	}))
 	defer node.Close()
-	resolved := parley(t, "admin", "deactivate", "--user", "Dana", "--admin", node.URL)
-	require.NotZero(t, resolved.Code)
-	require.Contains(t, resolved.Errors, "took it for dana")
-	exact := parley(t, "admin", "unban", "--room", "r", "--user", "Dana", "--exact", "--admin", node.URL)
-	require.Contains(t, exact.Errors, "user Dana has never signed in")
+
+	parley(t, "admin", "deactivate", "--user", "Dana", "--admin", node.URL)
+	require.Equal(t, []string{"true", "true"}, []string{exact, check})
+	got := parley(t, "admin", "unban", "--room", "r", "--user", "Dana", "--exact", "--admin", node.URL)
+	require.Equal(t, []string{"true", ""}, []string{exact, check})
+	require.Contains(t, got.Errors, "user Dana has never signed in")
 }
 
 func TestKeepLinkIsSentOnlyIfItIsSet(t *testing.T) {

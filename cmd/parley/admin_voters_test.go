@@ -23,7 +23,7 @@ func servePool(t *testing.T, pools ...[]report.PoolVoter) string {
 	var asked atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var response any = admin.Voters{{Leader: "a", Voters: []commitlog.Voter{{Name: "a", Votes: true}}}}
-		if strings.HasSuffix(r.URL.Path, "/status") {
+		if r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/status") {
 			pool := pools[min(int(asked.Add(1)), len(pools))-1]
 			response = admin.Status{Region: report.Region{Placement: &report.Placement{Voters: pool}}}
 		}

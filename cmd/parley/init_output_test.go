@@ -46,7 +46,7 @@ us-east-2 starts as a non-voter. To change the voters, see parley admin voters -
 
 6. Print a link that creates the first administrator, on its machine, and open it:
 
-   parley admin setup-link
+   sudo parley admin setup-link
 `, strings.ReplaceAll(got.Out, invocation(), "parley"))
 
 	got = parley(t, "init", "--out", "alone", "--url", "https://one.example.net", "a=one.example.net,fd00::2")

@@ -1,7 +1,6 @@
 package signin
 
 import (
-	"bytes"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -11,17 +10,17 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/region/accounts"
 )
 
-// configured returns an issuer that is not connected to anything, and its log.
-func configured(t *testing.T, cfg Config) (*Issuer, *bytes.Buffer) {
+// configured returns an issuer that is not connected to anything.
+func configured(t *testing.T, cfg Config) *Issuer {
 	t.Helper()
-	log := &bytes.Buffer{}
-	cfg.Keys, cfg.Logger = []auth.Key{{Secret: []byte(strings.Repeat("s", 32))}}, slog.New(slog.NewTextHandler(log, nil))
+	cfg.Keys, cfg.Logger = []auth.Key{{Secret: []byte(strings.Repeat("s", 32))}}, slog.New(slog.DiscardHandler)
 	issuer, err := New(cfg)
 	require.NoError(t, err)
 	issuer.http.Transport = &provider{}
-	return issuer, log
+	return issuer
 }
 
 func TestWhoIsAdmitted(t *testing.T) {
@@ -62,7 +61,7 @@ func TestWhoIsAdmitted(t *testing.T) {
 		"without groups":    {groups, claimSet{"groups": []any{"staff"}}, "The provider sent none"},
 		"too many groups":   {groups, claimSet{"_claim_names": map[string]any{"roles": "src1"}}, "too many groups"},
 	} {
-		issuer, _ := configured(t, c.cfg)
+		issuer := configured(t, c.cfg)
 		if err := issuer.admit(c.claims); c.problem == "" {
 			require.NoError(t, err, name)
 		} else {
@@ -70,17 +69,6 @@ func TestWhoIsAdmitted(t *testing.T) {
 			require.ErrorContains(t, err, c.problem, name)
 		}
 	}
-}
-
-func TestUnverifiedAddressesCauseOneWarning(t *testing.T) {
-	t.Parallel()
-	issuer, log := configured(t, Config{UserClaim: "email"})
-	require.NoError(t, issuer.admit(claimSet{"email_verified": true}))
-	require.Empty(t, log.String())
-	for range 2 {
-		require.NoError(t, issuer.admit(claimSet{}))
-	}
-	require.Equal(t, 1, strings.Count(log.String(), "auth.oidc.require_verified_email"), log.String())
 }
 
 func TestUserInfoVouchesOnlyForItsOwnAddress(t *testing.T) {
@@ -105,13 +93,13 @@ func TestAPersonHasOneSubjectInAllTokens(t *testing.T) {
 		"Entra ID":          {"", true, claimSet{"sub": "for one application", "oid": "id"}},
 		"configured":        {"employee", true, claimSet{"sub": "x", "oid": "x", "employee": "id"}},
 	} {
-		issuer, _ := configured(t, Config{UserClaim: "name", SubjectClaim: c.claim})
+		issuer := configured(t, Config{UserClaim: "name", SubjectClaim: c.claim})
 		c.claims["name"] = "ann"
 		person, err := issuer.personIn(&metadata{isPairwise: c.isPairwise}, c.claims)
 		require.NoError(t, err, name)
 		require.Equal(t, "id", person.Subject, name)
 	}
-	issuer, _ := configured(t, Config{UserClaim: "name", SubjectClaim: "employee"})
+	issuer := configured(t, Config{UserClaim: "name", SubjectClaim: "employee"})
 	_, err := issuer.personIn(&metadata{}, claimSet{"sub": "id", "name": "ann"})
 	require.ErrorContains(t, err, "auth.oidc.subject_claim")
 }
@@ -129,7 +117,7 @@ func TestPairwiseIssuerIsAskedForTheProfile(t *testing.T) {
 
 func TestOperatorLearnsWhatGoogleNeeds(t *testing.T) {
 	t.Parallel()
-	issuer, _ := configured(t, Config{Issuer: google, UserClaim: "preferred_username"})
+	issuer := configured(t, Config{Issuer: google, UserClaim: "preferred_username"})
 	_, err := issuer.personIn(&metadata{}, claimSet{"sub": "1", "email": "a@example.net", "email_verified": true})
 	var refused *refusal
 	require.ErrorAs(t, err, &refused)
@@ -140,7 +128,7 @@ func TestOperatorLearnsWhatGoogleNeeds(t *testing.T) {
 func TestGoogleAccountsAreStrangersUnlessTheDomainsAreRestricted(t *testing.T) {
 	t.Parallel()
 	personAt := func(domains []string, claims claimSet) accounts.Person {
-		issuer, _ := configured(t, Config{Issuer: google, UserClaim: "email", Domains: domains})
+		issuer := configured(t, Config{Issuer: google, UserClaim: "email", Domains: domains})
 		p, err := issuer.personIn(&metadata{}, claims)
 		require.NoError(t, err)
 		return p

@@ -127,9 +127,8 @@ const (
 	unknownCredential = "unknown credential: want one from the node's admin.credentials_file or " +
 		"admin.read_credentials_file"
 	//nolint:gosec // a message
-	readOnlyCredential = "this credential is read-only: want one from admin.credentials_file"
-	missingCredential  = "missing credential: set PARLEY_CREDENTIAL_FILE to the file that contains it"
-	//nolint:gosec // a message
+	readOnlyCredential   = "this credential is read-only: want one from admin.credentials_file"
+	missingCredential    = "missing credential: set PARLEY_CREDENTIAL_FILE to the file that contains it"
 	unreadableCredential = "this command needs the node's credential: run it on the node's machine, with sudo or as " +
 		"the owner of %s, or set PARLEY_CREDENTIAL_FILE"
 )

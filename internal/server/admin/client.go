@@ -120,8 +120,9 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	}
 	request.Header = header
 	request.Header.Set("Content-Type", "application/json")
-	if c.IsExact {
-		request.Header.Set(exactUserHeader, "true")
+	request.Header.Set(exactUserHeader, "true")
+	if !c.IsExact {
+		request.Header.Set(checkUserHeader, "true")
 	}
 	if secret != "" {
 		request.Header.Set("Authorization", "Bearer "+secret)
@@ -130,10 +131,6 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	response, err := c.httpClient().Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
-	}
-	if user := response.Header.Get(correctedUserHeader); user != "" {
-		_ = response.Body.Close() // it describes the wrong user
-		return nil, fmt.Errorf("user: no user has that name, and the node, which runs 1.3.0, took it for %s", user)
 	}
 
 	isNode := response.Header.Get(nodeHeader) != ""

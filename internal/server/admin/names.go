@@ -12,15 +12,16 @@ import (
 const (
 	// exactUserHeader is set in a request that may name a future user, although another spelling exists.
 	exactUserHeader = "Parley-Exact-User"
-	// correctedUserHeader has the user on whom a node has acted instead of the one in the request. 1.3.0 needs it.
-	correctedUserHeader = "Parley-User"
+	// checkUserHeader overrules exactUserHeader. A Client always sends that one, or a node of 1.3.0 would act on the
+	// user with the other spelling.
+	checkUserHeader = "Parley-Check-User"
 )
 
 // checkSpelling returns an error if the field "user" of a request names nobody, but a user has that name in another
 // case. It may be a typo or another person, and only the sender knows which.
 func (b *Backend) checkSpelling(r *http.Request, body []byte) error {
 	typed := targetOf(body).User
-	if typed == "" || r.Header.Get(exactUserHeader) == "true" {
+	if typed == "" || (r.Header.Get(exactUserHeader) == "true" && r.Header.Get(checkUserHeader) == "") {
 		return nil
 	}
 

@@ -26,11 +26,11 @@ import (
 
 const (
 	// ownCredentialFile is the name of the file in data_dir.
-	ownCredentialFile = "admin.credential"
+	ownCredentialFile = "admin.credential" //nolint:gosec // a name
 	// ownAddressPrefix begins the file's first line, which is a comment in a credentials file.
 	ownAddressPrefix = "# valid until the node restarts, at "
 	// ownCredentialHeader has the path of the file, escaped as in a URL, in responses to the node's own machine.
-	ownCredentialHeader = "Parley-Credential-File"
+	ownCredentialHeader = "Parley-Credential-File" //nolint:gosec // a name
 	// ownCredentialName stands for whoever has read the file, in the audit log.
 	ownCredentialName = "loopback"
 )
@@ -80,7 +80,8 @@ func (c *Client) findOwnCredential(ctx context.Context, base *url.URL) (secret, 
 	_ = response.Body.Close() // only the header matters
 
 	path, _ := url.PathUnescape(response.Header.Get(ownCredentialHeader)) // an invalid one names no file
-	if secret = readOwnCredential(path, address); secret == "" {
+	secret = readOwnCredential(path, address)
+	if secret == "" {
 		return "", ""
 	}
 	return secret, address

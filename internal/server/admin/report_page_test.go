@@ -119,7 +119,7 @@ func TestBrowserPasswordOpensOnlyTheReport(t *testing.T) {
 	operators, err := readCredentials(all, false)
 	require.NoError(t, err)
 	served := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
-	a := NewAuthorizer(served, &Rules{credentials: operators}, slog.New(slog.DiscardHandler))
+	a := NewAuthorizer(served, OwnCredential{}, &Rules{credentials: operators}, slog.New(slog.DiscardHandler))
 	for _, c := range []struct {
 		path, password string
 		status         int

@@ -107,7 +107,8 @@ func (n *Node) startHTTP() {
 	h.admin.metrics = n.metrics.handler()
 	own, err := admin.WriteOwnCredential(n.cfg.DataDir, n.listeners.Admin.Addr())
 	if err != nil { // clients can still be served, and status shows a disk's problem
-		n.log.Error("cannot write the node's admin credential: commands need one from admin.credentials_file", "err", err)
+		n.log.Error("cannot write the node's admin credential: commands need one from admin.credentials_file",
+			"err", err)
 	}
 	h.authorizer = admin.NewAuthorizer(&h.admin, own, admin.NewRules(n.cfg, n.loaded.credentials, n.log), n.log)
 	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)

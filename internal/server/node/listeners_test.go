@@ -145,7 +145,8 @@ func TestOperatorsCommandOutlastsTheDeadlines(t *testing.T) {
 			time.Sleep(time.Hour) // virtual time
 			_, _ = fmt.Fprint(w, "canceled: ", r.Context().Err())
 		})
-		authorizer := admin.NewAuthorizer(slow, admin.NewRules(cfg, admin.Credentials{}, quiet.Logger), quiet.Logger)
+		cfg.Admin.Listen, cfg.Admin.Insecure = ":9080", true
+		authorizer := admin.NewAuthorizer(slow, admin.OwnCredential{}, admin.NewRules(cfg, admin.Credentials{}, quiet.Logger), quiet.Logger)
 		serveForTest(t, l, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.RemoteAddr, r.Host = "127.0.0.1:1", "localhost"
 			authorizer.ServeHTTP(w, r)

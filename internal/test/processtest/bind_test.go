@@ -36,7 +36,7 @@ auth: { keys: [ { secret_file: %s } ], oidc: { issuer: "%s", client_id: %s } }
 		defer c.Close()
 		welcome, err := c.Connected(t.Context())
 		if err != nil {
-			require.ErrorContains(t, err, "belongs to another person")
+			require.ErrorContains(t, err, "the username is taken")
 			return ""
 		}
 		return welcome.User
@@ -54,6 +54,8 @@ auth: { keys: [ { secret_file: %s } ], oidc: { issuer: "%s", client_id: %s } }
 	require.Equal(t, "ann3", signIn("2", "ann"))
 	require.Empty(t, signIn("3", "ann2"), "the person's previous account stays closed")
 	require.Equal(t, "accounts unbound: 1\n", admin("unbind --user ann2"))
+	require.Empty(t, signIn("3", "ann2"), "a name proves nothing")
+	require.Contains(t, admin("match-names --days 1"), "matching names at "+provider.URL)
 	require.Equal(t, "ann2", signIn("3", "ann2"))
 	require.Contains(t, admin("bind --user ann2 --subject 4"), "was bound to someone else: tokens revoked")
 
@@ -62,13 +64,18 @@ auth: { keys: [ { secret_file: %s } ], oidc: { issuer: "%s", client_id: %s } }
 	n.change(fmt.Sprintf(form, address[0], secret, provider.URL, issuertest.ClientID), "configuration reloaded")
 	require.Empty(t, signIn("1", "ann"), "the same sub at another issuer is another person")
 	require.Equal(t, "accounts unbound: 3\n", admin("unbind --issuer "+former))
+	require.Empty(t, signIn("9", "ann"), "the permission was for the former issuer")
+	require.Contains(t, admin("match-names --days 1"), "matching names at "+provider.URL)
 	require.Equal(t, "ann", signIn("9", "ann"))
 	require.Empty(t, signIn("1", "ann"))
+	require.Equal(t, "stopped matching names at "+provider.URL+"\n", admin("match-names --days 0"))
+	require.Empty(t, signIn("8", "ann3"))
 
 	for args, want := range map[string]string{
 		"bind --user ann:bot --subject 1": "is a bot",
 		"bind --user jörg --subject 1":    "user: invalid user",
 		"bind --user ann --subject=":      "subject",
+		"match-names --days 91":           "want 0 to 90",
 		"unbind --user nobody":            "nobody is not bound",
 		"unbind --issuer " + former:       "no account is bound",
 	} {

@@ -137,8 +137,14 @@ func TestANodeServesRestartsAndExitsWhileNobodyReadsItsOutput(t *testing.T) {
 		return string(text)
 	}
 	request := `{"user":"bob"` + strings.Repeat("\t", 1000) + "}" // its audit line has over 2 KiB
+	credential, err := os.ReadFile(filepath.Join(filepath.Dir(config), "data", "admin.credential"))
+	require.NoError(t, err)
+	_, secret, _ := strings.Cut(strings.TrimSpace(string(credential)), "\n")
 	for range 600 {
-		read(http.Post(url+"/disconnect", "application/json", strings.NewReader(request)))
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, url+"/disconnect", strings.NewReader(request))
+		require.NoError(t, err)
+		r.Header = http.Header{"Content-Type": {"application/json"}, "Authorization": {"Bearer " + secret}}
+		read(http.DefaultClient.Do(r))
 	}
 	require.Regexp(t, `parley_logging_dropped_lines_total\{.*\} [1-9]`, read(http.Get(url+"/metrics")))
 

@@ -115,7 +115,8 @@ auth: { keys: [ { alg: HS256, secret_file: %s } ] }
 	require.Equal(t, 200, ask(metrics, http.MethodGet, "/livez"))
 	require.Equal(t, 404, ask(metrics, http.MethodPost, "/status"))
 	require.Equal(t, 200, ask(admin, http.MethodGet, "/metrics"))
-	require.Equal(t, 200, ask(admin, http.MethodPost, "/finalize-upgrade"), "on loopback, where the node knows no credentials")
+	require.Equal(t, 200, ask(admin, http.MethodPost, "/status"), "on loopback, where the node knows no credentials")
+	require.Equal(t, 401, ask(admin, http.MethodPost, "/finalize-upgrade"))
 
 	_, read := parleytest.OperatorFiles(t)
 	said := n.change(fmt.Sprintf(form, ", read_credentials_file: "+read), "configuration reloaded")

@@ -26,7 +26,7 @@ func openDatabaseRunbook(t *testing.T) (*runbook, func(user, database string) st
 	history(t, as("postgres", "postgres"), "ALTER ROLE parley RENAME TO installer") // the manual creates its own role
 
 	b := openRunbook(t)
-	b.text = regexp.MustCompile(`@db\.example\.net/(\w+)`).ReplaceAllString(b.text, "@/$1?"+u.RawQuery)
+	b.text = regexp.MustCompile(`@db\.example\.net/(\w+)(\?sslmode=verify-full)?`).ReplaceAllString(b.text, "@/$1?"+u.RawQuery)
 	return b, as
 }
 

@@ -23,7 +23,8 @@ func TestRunbookGivesARegionItsOwnDatabase(t *testing.T) {
 	b.run("create-database")
 	history(t, as("postgres", "postgres"), "CREATE DATABASE eu OWNER parley")
 	shared, own := as("parley", "parley"), as("parley", "eu")
-	b.text = regexp.MustCompile(`postgres://parley@db\.eu\.example\.net/parley`).ReplaceAllLiteralString(b.text, own)
+	b.text = regexp.MustCompile(`postgres://parley@db\.eu\.example\.net/parley(\?sslmode=verify-full)?`).
+		ReplaceAllLiteralString(b.text, own)
 
 	key, addresses := secretFile(t), parleytest.FreeAddresses(t, 3)
 	secret, err := auth.ReadSecret(key)

@@ -15,6 +15,8 @@ import (
 	"github.com/prometheus/common/expfmt"
 	"github.com/prometheus/common/model"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/parley-chat/parley/internal/server/admin"
 )
 
 // readTimeout limits the wait for the nodes' counters, and for a profile that is complete.
