@@ -14,6 +14,12 @@ import (
 // Retention and erasures delete content in the background, and another region may be further behind than this one. A
 // person's page shows what has expired or is being erased as if it were deleted already.
 
+// WithoutGone returns events of a conversation as a person may see them. Read does that by itself.
+func (h *History) WithoutGone(ctx context.Context, c *state.View, events []*event.Event) ([]*event.Event, error) {
+	page, err := withoutGone(ctx, h.shards.Of(c.ID), c, Page{Events: events}, false)
+	return page.Events, err
+}
+
 // withoutGone returns a page of a conversation without the content that is gone. With areMessages, it is a page of
 // Query.Messages, which leaves deleted messages out.
 func withoutGone(ctx context.Context, sh shard.Shard, c *state.View, page Page, areMessages bool) (Page, error) {

@@ -49,6 +49,7 @@ func FromViews(views []*state.View) []*View {
 		x.RetentionDays = v.RetentionDays
 		x.ExpiredBefore = v.ExpiredBefore
 		x.HasErasures = v.HasErasures
+		x.ErasureCount = v.ErasureCount
 
 		if u := v.Unread; u != nil {
 			x.Unread = &Unread{Messages: uint32(u.Messages), Mentions: uint32(u.Mentions), More: u.More}
@@ -122,6 +123,7 @@ func ToViews(views []*View) ([]*state.View, error) {
 		out[i].RetentionDays = x.GetRetentionDays()
 		out[i].ExpiredBefore = x.GetExpiredBefore()
 		out[i].HasErasures = x.GetHasErasures()
+		out[i].ErasureCount = x.GetErasureCount()
 
 		if u := x.GetUnread(); u != nil {
 			out[i].Unread = &state.Unread{

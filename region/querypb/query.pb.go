@@ -3815,6 +3815,7 @@ type View struct {
 	RetentionDays   uint32                 `protobuf:"varint,1550,opt,name=retention_days,json=retentionDays,proto3" json:"retention_days,omitempty"`
 	ExpiredBefore   int64                  `protobuf:"varint,1551,opt,name=expired_before,json=expiredBefore,proto3" json:"expired_before,omitempty"`
 	HasErasures     bool                   `protobuf:"varint,5000,opt,name=has_erasures,json=hasErasures,proto3" json:"has_erasures,omitempty"`
+	ErasureCount    uint64                 `protobuf:"varint,5001,opt,name=erasure_count,json=erasureCount,proto3" json:"erasure_count,omitempty"`
 	HistoryRegion   string                 `protobuf:"bytes,8,opt,name=history_region,json=historyRegion,proto3" json:"history_region,omitempty"`
 	Replicas        []string               `protobuf:"bytes,4200,rep,name=replicas,proto3" json:"replicas,omitempty"`
 	HistoryStartTs  int64                  `protobuf:"varint,9,opt,name=history_start_ts,json=historyStartTs,proto3" json:"history_start_ts,omitempty"`
@@ -3944,6 +3945,13 @@ func (x *View) GetHasErasures() bool {
 		return x.HasErasures
 	}
 	return false
+}
+
+func (x *View) GetErasureCount() uint64 {
+	if x != nil {
+		return x.ErasureCount
+	}
+	return 0
 }
 
 func (x *View) GetHistoryRegion() string {
@@ -4664,8 +4672,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"knows_user\x18\x03 \x01(\bR\tknowsUser\x12\x1d\n" +
 	"\n" +
-	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\xdb\n" +
-	"\n" +
+	"is_blocked\x18\x04 \x01(\bR\tisBlocked\"\x81\v\n" +
 	"\x04View\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -4676,7 +4683,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\rhistory_start\x18\a \x03(\v2\x12.parley.log.v1.PosR\fhistoryStart\x12&\n" +
 	"\x0eretention_days\x18\x8e\f \x01(\rR\rretentionDays\x12&\n" +
 	"\x0eexpired_before\x18\x8f\f \x01(\x03R\rexpiredBefore\x12\"\n" +
-	"\fhas_erasures\x18\x88' \x01(\bR\vhasErasures\x12%\n" +
+	"\fhas_erasures\x18\x88' \x01(\bR\vhasErasures\x12$\n" +
+	"\rerasure_count\x18\x89' \x01(\x04R\ferasureCount\x12%\n" +
 	"\x0ehistory_region\x18\b \x01(\tR\rhistoryRegion\x12\x1b\n" +
 	"\breplicas\x18\xe8  \x03(\tR\breplicas\x12(\n" +
 	"\x10history_start_ts\x18\t \x01(\x03R\x0ehistoryStartTs\x12&\n" +

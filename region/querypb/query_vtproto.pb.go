@@ -4307,6 +4307,15 @@ func (m *View) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.ErasureCount != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.ErasureCount))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xb8
+		i--
+		dAtA[i] = 0xc8
+	}
 	if m.HasErasures {
 		i--
 		if m.HasErasures {
@@ -6884,6 +6893,9 @@ func (m *View) SizeVT() (n int) {
 	}
 	if m.HasErasures {
 		n += 4
+	}
+	if m.ErasureCount != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.ErasureCount))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -17238,6 +17250,25 @@ func (m *View) UnmarshalVT(dAtA []byte) error {
 				}
 			}
 			m.HasErasures = bool(v != 0)
+		case 5001:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field ErasureCount", wireType)
+			}
+			m.ErasureCount = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.ErasureCount |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

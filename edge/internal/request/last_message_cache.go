@@ -3,6 +3,7 @@ package request
 import (
 	"context"
 	"errors"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -15,8 +16,7 @@ import (
 )
 
 const (
-	// lastMessageTTL bounds how long a message is listed after it was erased without an event reaching this region.
-	// docs/operate/erasure.md states it.
+	// lastMessageTTL bounds how long the text of a deleted message stays in memory.
 	lastMessageTTL = time.Minute
 	// lastMessageFailureTTL is how long requests do without a message after its read has failed or was too slow.
 	lastMessageFailureTTL = 5 * time.Second
@@ -40,11 +40,11 @@ type lastMessageCache struct {
 	bytes   int
 }
 
-// lastMessageKey includes the head, which every edit and deletion moves.
+// lastMessageKey includes the head, which every edit and deletion moves. An erasure may send this region no event.
 type lastMessageKey string
 
 func lastMessageKeyOf(v *state.View) lastMessageKey {
-	return lastMessageKey(string(v.ID[:]) + v.Head.String())
+	return lastMessageKey(string(v.ID[:]) + v.Head.String() + " " + strconv.FormatUint(v.ErasureCount, 10))
 }
 
 type cachedMessage struct {

@@ -34,6 +34,10 @@ func TestCachedLastMessageEnds(t *testing.T) {
 	require.False(t, isCached, "after an event")
 	_, isCached = c.get(v, now.Add(lastMessageTTL))
 	require.False(t, isCached, "after its time")
+	erased := lateView(1)
+	erased.ErasureCount = 1
+	_, isCached = c.get(erased, now)
+	require.False(t, isCached, "after an erasure")
 
 	v.ExpiredBefore = 1
 	got, _ = c.get(v, now)

@@ -199,6 +199,11 @@ func (b *Backend) reportedHere(ctx context.Context, x *logpb.Report) (*ReportedM
 		return nil, err
 	}
 
+	events, err = b.Region.History.WithoutGone(ctx, v, events)
+	if err != nil || events[0].IsDeleted() {
+		return m, err
+	}
+
 	message, version := events[0], events[len(events)-1]
 	m.Content, m.Sent = ContentAvailable, fromMillis(message.Stamp.TS)
 	m.Text, m.Forwarded = version.Text, message.Forwarded

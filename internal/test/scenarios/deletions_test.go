@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -92,7 +93,7 @@ func TestLateErasureSparesWhatFollowsAReactivation(t *testing.T) {
 	})
 }
 
-// readings returns all that a user's requests show of a room.
+// readings returns all that a user's requests and an operator's export show of a room.
 func (s *site) readings(r *room, user string, thread event.ID) string {
 	s.t.Helper()
 	room := "/v1/conversations/" + r.id.String()
@@ -104,6 +105,9 @@ func (s *site) readings(r *room, user string, thread event.ID) string {
 		response := s.overHTTP(user, http.MethodGet, path, nil)
 		require.Regexp(s.t, "^200 ", response, path)
 		fmt.Fprintln(&all, path, response)
+	}
+	for name, content := range s.startExport(exporter.Request{Room: r.id.String()})() {
+		fmt.Fprintln(&all, name, string(content))
 	}
 	return all.String()
 }

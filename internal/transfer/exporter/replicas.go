@@ -210,7 +210,11 @@ func (ex *Exporter) eventsHere(ctx context.Context, req eventsRequest) (out even
 	if err != nil {
 		return out, err
 	}
-	for _, e := range page.Events {
+	events, err := ex.Region.History.WithoutGone(ctx, v, page.Events)
+	if err != nil {
+		return out, err
+	}
+	for _, e := range events {
 		if e.Kind == event.KindLost {
 			out.Lost++
 			continue

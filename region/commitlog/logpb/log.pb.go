@@ -8231,6 +8231,7 @@ type Meta struct {
 	Outcomes           *Outcomes              `protobuf:"bytes,60,opt,name=outcomes,proto3" json:"outcomes,omitempty"`
 	AccountDecisions   []*Pos                 `protobuf:"bytes,2400,rep,name=account_decisions,json=accountDecisions,proto3" json:"account_decisions,omitempty"`           // covers the decisions of all accounts
 	InheritedPositions []*Pos                 `protobuf:"bytes,3600,rep,name=inherited_positions,json=inheritedPositions,proto3" json:"inherited_positions,omitempty"`     // see state/decision_read_positions.go; from version 7 on
+	Erasures           uint64                 `protobuf:"varint,5000,opt,name=erasures,proto3" json:"erasures,omitempty"`                                                  // how many the shard has recorded; from version 11 on
 	AuditEntries       uint64                 `protobuf:"varint,1500,opt,name=audit_entries,json=auditEntries,proto3" json:"audit_entries,omitempty"`                      // how many are stored
 	Unindexed          []byte                 `protobuf:"bytes,380,opt,name=unindexed,proto3" json:"unindexed,omitempty"`                                                  // where the index of threads continues; empty if it is complete
 	NewUsersHome       string                 `protobuf:"bytes,720,opt,name=new_users_home,json=newUsersHome,proto3" json:"new_users_home,omitempty"`                      // the home of users who would be registered with this region; empty means this region
@@ -8376,6 +8377,13 @@ func (x *Meta) GetInheritedPositions() []*Pos {
 		return x.InheritedPositions
 	}
 	return nil
+}
+
+func (x *Meta) GetErasures() uint64 {
+	if x != nil {
+		return x.Erasures
+	}
+	return 0
 }
 
 func (x *Meta) GetAuditEntries() uint64 {
@@ -9733,7 +9741,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
 	"duplicates\x18\x06 \x03(\v2\x12.parley.log.v1.PosR\n" +
 	"duplicates\x12\x18\n" +
-	"\adeleted\x18\a \x01(\bR\adeleted\"\xd0\t\n" +
+	"\adeleted\x18\a \x01(\bR\adeleted\"\xed\t\n" +
 	"\x04Meta\x12\x18\n" +
 	"\aapplied\x18\x01 \x01(\x04R\aapplied\x12\x12\n" +
 	"\x04rows\x18\x02 \x01(\x04R\x04rows\x126\n" +
@@ -9748,7 +9756,8 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x0fcompacted_bytes\x183 \x01(\x04R\x0ecompactedBytes\x123\n" +
 	"\boutcomes\x18< \x01(\v2\x17.parley.log.v1.OutcomesR\boutcomes\x12@\n" +
 	"\x11account_decisions\x18\xe0\x12 \x03(\v2\x12.parley.log.v1.PosR\x10accountDecisions\x12D\n" +
-	"\x13inherited_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\x12inheritedPositions\x12$\n" +
+	"\x13inherited_positions\x18\x90\x1c \x03(\v2\x12.parley.log.v1.PosR\x12inheritedPositions\x12\x1b\n" +
+	"\berasures\x18\x88' \x01(\x04R\berasures\x12$\n" +
 	"\raudit_entries\x18\xdc\v \x01(\x04R\fauditEntries\x12\x1d\n" +
 	"\tunindexed\x18\xfc\x02 \x01(\fR\tunindexed\x12%\n" +
 	"\x0enew_users_home\x18\xd0\x05 \x01(\tR\fnewUsersHome\x12F\n" +

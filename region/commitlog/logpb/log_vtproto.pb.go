@@ -8604,6 +8604,15 @@ func (m *Meta) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.Erasures != 0 {
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(m.Erasures))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xb8
+		i--
+		dAtA[i] = 0xc0
+	}
 	if m.Partition != nil {
 		size, err := m.Partition.MarshalToSizedBufferVT(dAtA[:i])
 		if err != nil {
@@ -12754,6 +12763,9 @@ func (m *Meta) SizeVT() (n int) {
 	if m.Partition != nil {
 		l = m.Partition.SizeVT()
 		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
+	}
+	if m.Erasures != 0 {
+		n += 3 + protohelpers.SizeOfVarint(uint64(m.Erasures))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -36116,6 +36128,25 @@ func (m *Meta) UnmarshalVT(dAtA []byte) error {
 				return err
 			}
 			iNdEx = postIndex
+		case 5000:
+			if wireType != 0 {
+				return fmt.Errorf("proto: wrong wireType = %d for field Erasures", wireType)
+			}
+			m.Erasures = 0
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				m.Erasures |= uint64(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
 		default:
 			iNdEx = preIndex
 			skippy, err := protohelpers.Skip(dAtA[iNdEx:])

@@ -70,6 +70,7 @@ func (t *txn) mergeErasure(x *logpb.Erasure, destinations ...string) error {
 	same, isDue := old, true
 	if x.GetTs() > old.GetTs() {
 		same = nil
+		t.s.meta.Erasures++
 	} else {
 		wasDue, err := t.isErasureDue(user)
 		if err != nil {

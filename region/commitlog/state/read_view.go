@@ -49,6 +49,7 @@ type View struct {
 	RetentionDays uint32 // for how long messages are kept; 0 for forever
 	ExpiredBefore int64  // earlier messages are deleted or about to be, in Unix milliseconds; 0 for none
 	HasErasures   bool   // some events may be gone because of an erasure: see Reader.IsGone. Not in a member's view
+	ErasureCount  uint64 // how many erasures the shard has recorded; only with MayLackLastMessage
 
 	isComplete bool // all fields are set; only Conversations and UpdateConversations use it
 }
@@ -126,6 +127,17 @@ func (r Reader) complete(v *View, c *conversation, user string, mark *logpb.Read
 		return err
 	}
 
+	if err := r.addLastMessage(v, c); err != nil || !v.MayLackLastMessage() {
+		return err
+	}
+
+	meta, err := r.Meta()
+	v.ErasureCount = meta.GetErasures()
+	return err
+}
+
+// addLastMessage sets v.LastMessage, unless v.Last is that message.
+func (r Reader) addLastMessage(v *View, c *conversation) (err error) {
 	if v.Last == nil || isShownMessage(v.Last) {
 		return nil
 	}
@@ -134,7 +146,6 @@ func (r Reader) complete(v *View, c *conversation, user string, mark *logpb.Read
 		isGone, err := r.isGone(e, v.ExpiredBefore)
 		return isShownMessage(e) && !isGone && err == nil
 	}
-	var err error
 	v.LastMessage, err = preview(r.latestWhere(c, RoomMessages, isShown))
 	return err
 }
