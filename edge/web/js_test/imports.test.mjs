@@ -5,7 +5,7 @@ import { test } from 'node:test';
 const JS = new URL('../static/js/', import.meta.url);
 
 /** Each directory may import from itself and from those before it. */
-const LAYERS = ['code', 'shared', 'media', 'state', 'peer', 'views', 'dialogs', 'thread', 'settings', 'call', 'direct',
+const LAYERS = ['code', 'shared', 'state', 'peer', 'views', 'dialogs', 'thread', 'settings', 'call', 'direct',
   'panel', 'activity', 'account', 'admin', 'e2e', 'app'];
 
 test('imports point from admin, account and panel to views to state to shared, and never back', () => {
