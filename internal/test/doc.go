@@ -18,6 +18,7 @@
 //	parleytest    builds and starts the binary
 //	releasetest   the table of releases
 //	regiontest    a commit log for the tests of one component
+//	eventtest     a message with every kind of content
 //	keyringtest   keyrings with fixed keys
 //	purgetest     searches a node's files for text
 //	damagetest    damages a node's files as a bad disk would

@@ -80,6 +80,7 @@ func parseSeq(s string) (uint64, error) {
 }
 
 // Event is one entry of a conversation, such as a message. It must not be modified once it is shared.
+// content.go declares which fields are its content.
 type Event struct {
 	Conv   Conv
 	Origin string
@@ -220,19 +221,6 @@ func (e *Event) AsDup(ref ID) *Event {
 	return d
 }
 
-// Emptied returns the event that replaces e after its deletion.
-func (e *Event) Emptied() *Event {
-	d := *e
-	d.Said = e.ContentHash()
-	d.Text = ""
-	d.Data = nil
-	d.Mentions = nil
-	d.Files = nil
-	d.Forwarded = ""
-	d.Stored = false
-	return &d
-}
-
 // IsDeleted reports whether the event has lost its content by a deletion. It is also true for a dup.
 func (e *Event) IsDeleted() bool { return e.Said != 0 && !e.Stored }
 
@@ -243,11 +231,6 @@ func (e *Event) Root() ID {
 		return ID{}
 	}
 	return cmp.Or(e.Thread, e.Ref)
-}
-
-// HasContent reports whether the event has content that a deletion removes.
-func (e *Event) HasContent() bool {
-	return e.Text != "" || len(e.Data) > 0 || len(e.Mentions) > 0 || len(e.Files) > 0
 }
 
 // Size returns the approximate size of the event in memory and on the network, in bytes.

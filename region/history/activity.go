@@ -153,6 +153,6 @@ func (c activityContents) latest(x, edit *logpb.Event) *event.Event {
 	case get(edit) == nil:
 		return nil
 	default:
-		return withEdit(e, get(edit))
+		return e.WithEdit(get(edit))
 	}
 }

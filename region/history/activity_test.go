@@ -44,7 +44,7 @@ func (db *textDatabase) Contents(_ context.Context, _ event.Conv, ids []event.ID
 	}
 	contents := make(map[event.ID]Content)
 	for _, id := range ids {
-		contents[id] = Content{Text: db.text}
+		contents[id] = Content{Stored: &event.Event{Text: db.text}}
 	}
 	return contents, nil
 }

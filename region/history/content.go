@@ -1,6 +1,7 @@
 package history
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -51,13 +52,16 @@ type Database interface {
 	Examine(ctx context.Context, shard int, withGaps []event.Conv, former map[event.Conv]*state.View) error
 }
 
-// Content is the text, data and files of an event.
+// Content is what was found for a trimmed event. The zero value is empty content.
 type Content struct {
-	Text  string
-	Data  []byte
-	Files []event.File
+	Stored *event.Event // only its trimmed fields matter
 
 	isDeleted bool // another region has the event, but without content
+}
+
+// AddTo returns a trimmed event with this content.
+func (c Content) AddTo(e *event.Event) *event.Event {
+	return e.Restored(cmp.Or(c.Stored, &event.Event{}))
 }
 
 // SetDatabase sets the source of content that was removed from the log. It must be called before the first read.
@@ -181,13 +185,7 @@ func withContents(events []*event.Event, found map[event.ID]Content) []*event.Ev
 		case content.isDeleted:
 			events[i] = e.Emptied()
 		default:
-			restored := *e
-			restored.Text = content.Text
-			restored.Data = content.Data
-			restored.Files = content.Files
-			restored.Said = 0
-			restored.Stored = false
-			events[i] = &restored
+			events[i] = content.AddTo(e)
 		}
 	}
 	return events

@@ -25,7 +25,7 @@ func (h *History) LastMessage(ctx context.Context, conv event.Conv, member strin
 			continue
 		}
 		if edit := page.Changes[i].Edit; edit != nil {
-			return withEdit(e, edit), nil
+			return e.WithEdit(edit), nil
 		}
 		return e, nil
 	}

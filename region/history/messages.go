@@ -129,18 +129,9 @@ func (p pager) latestMessages(
 		case p.src.lacksContent() && (e.Stored || (edit != nil && edit.Stored)):
 			found[id] = messageOutOfReach
 		case edit != nil:
-			found[id] = withEdit(e, edit)
+			found[id] = e.WithEdit(edit)
 		}
 	}
 
 	return found, examined, nil
-}
-
-// withEdit returns a message with the content of an edit.
-func withEdit(message, edit *event.Event) *event.Event {
-	edited := *message
-	edited.Text = edit.Text
-	edited.Data = edit.Data
-	edited.Mentions = edit.Mentions
-	return &edited
 }

@@ -298,7 +298,7 @@ func (h *History) contentsIn(
 		}
 		for _, e := range page.Events {
 			if !e.Stored && slices.Contains(wanted, e.ID()) {
-				found[e.ID()] = Content{Text: e.Text, Data: e.Data, Files: e.Files, isDeleted: !e.HasContent()}
+				found[e.ID()] = Content{Stored: e, isDeleted: !e.HasContent()}
 			}
 		}
 	}

@@ -71,7 +71,7 @@ func TestMissingContentComesFromOtherRegions(t *testing.T) {
 	others := &regionsWithContent{inBB: []*event.Event{first, lost, unwanted, other, last}}
 	h := region.New("aa", regiontest.Open(t, 1, nil), others).History
 	h.SetDatabase(emptyDatabase{})
-	want := map[event.ID]history.Content{first.ID(): {Text: "first"}, other.ID(): {Text: "other"}, last.ID(): {Text: "last"}}
+	want := map[event.ID]history.Content{first.ID(): {Stored: first}, other.ID(): {Stored: other}, last.ID(): {Stored: last}}
 
 	found, err := h.Contents(t.Context(), room, []event.ID{last.ID(), other.ID(), lost.ID(), first.ID()})
 	require.NoError(t, err, "all regions have responded")

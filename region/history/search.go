@@ -191,5 +191,5 @@ func withLatestText(ctx context.Context, src sources, m commitlog.FoundMessage) 
 	if m.Edit == nil {
 		return events[0], nil
 	}
-	return withEdit(events[0], events[1]), nil
+	return events[0].WithEdit(events[1]), nil
 }

@@ -36,7 +36,7 @@ type slowDatabase struct{ history.Database }
 
 func (slowDatabase) Contents(_ context.Context, _ event.Conv, ids []event.ID) (map[event.ID]history.Content, error) {
 	time.Sleep(maxRowsTime / 2) // virtual time
-	return map[event.ID]history.Content{ids[0]: {Text: "old"}}, nil
+	return map[event.ID]history.Content{ids[0]: {Stored: &event.Event{Text: "old"}}}, nil
 }
 
 func (db slowDatabase) LeadingContents(

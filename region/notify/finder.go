@@ -111,7 +111,7 @@ func (f *finder) readMessage(id event.ID) (*event.Event, error) {
 	edit, err := f.l.LatestEditOf(e)
 	if edit != nil {
 		v.edit = edit.ID()
-		e = withEdit(e, edit)
+		e = e.WithEdit(edit)
 	}
 	f.versions[e.ID()] = v
 	return e, err

@@ -102,7 +102,7 @@ func standingMessages(events []*event.Event) (messages []*event.Event) {
 			continue
 		}
 		if edit := edits[e.ID()]; edit != nil {
-			e = withEdit(e, edit)
+			e = e.WithEdit(edit)
 		}
 		messages = append(messages, e)
 	}
@@ -114,13 +114,6 @@ func isStanding(e *event.Event) bool { return e.CountsAsUnread() && !e.IsDeleted
 // isRecent reports whether a message is young enough to cause a notification. Older messages still count.
 func isRecent(e *event.Event, now time.Time) bool {
 	return now.Sub(time.UnixMilli(e.Stamp.TS)) <= maxAge
-}
-
-func withEdit(e, edit *event.Event) *event.Event {
-	edited := *e
-	edited.Text = edit.Text
-	edited.Mentions = edit.Mentions
-	return &edited
 }
 
 func covers(c event.Cursor, id event.ID) bool { return c.Get(id.Origin) >= id.Seq }

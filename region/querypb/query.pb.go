@@ -4297,7 +4297,7 @@ func (x *EditedMentions) GetMentionsInThreads() uint32 {
 	return 0
 }
 
-// GoneQuery asks for each of some events, which have no content, whether it has expired or is being erased.
+// GoneQuery asks for each of some trimmed events whether it has expired or is being erased.
 type GoneQuery struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Events        []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`

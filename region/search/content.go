@@ -64,13 +64,7 @@ func (s source) withContent(found map[event.ID]history.Content) source {
 		if !isFound {
 			return e
 		}
-
-		restored := *e
-		restored.Text = content.Text
-		restored.Files = content.Files
-		restored.Said = 0
-		restored.Stored = false
-		return &restored
+		return content.AddTo(e)
 	}
 
 	s.message = restore(s.message)

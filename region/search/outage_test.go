@@ -73,7 +73,7 @@ func (r storedRoom) store(e event.Event) event.ID {
 	e.Conv = r.conv
 	e.From = "ann"
 	id := r.post(&e)
-	r.database.contents.Store(eventID{r.conv, id}, history.Content{Text: e.Text, Files: e.Files})
+	r.database.contents.Store(eventID{r.conv, id}, history.Content{Stored: &e})
 	return id
 }
 

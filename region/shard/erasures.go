@@ -32,9 +32,7 @@ var goneQuery = register(query[[]*event.Event, []bool]{
 	encodeRequest: func(events []*event.Event) *request {
 		q := &querypb.GoneQuery{}
 		for _, e := range events {
-			x := logpb.FromEvent(e)
-			x.Text, x.Data, x.Files = "", nil, nil
-			q.Events = append(q.Events, x)
+			q.Events = append(q.Events, logpb.FromEvent(e.Trimmed()))
 		}
 		return &request{Of: &querypb.AskRequest_Gone{Gone: q}}
 	},

@@ -421,7 +421,7 @@ func (c *changes) queueEvents(b *pgx.Batch, queries map[string]string) {
 	for id, e := range c.events {
 		sealed = append(sealed, c.sealed.events[id])
 		if c.sealed.events[id] != nil {
-			e = withoutContent(e)
+			e = e.WithoutContent()
 		}
 
 		convs = append(convs, e.Conv)

@@ -44,16 +44,10 @@ func (s *Store) encryptWith(key keyring.ID, c *changes) (err error) {
 
 	sealed := sealedChanges{key, make(map[eventID][]byte, len(c.events)), make(map[event.Conv][]byte, len(c.convs))}
 	for id, e := range c.events {
-		if !hasContent(e) {
+		if e.IsBare() {
 			continue
 		}
-		content, err := (&logpb.Event{
-			Text:      e.Text,
-			Data:      e.Data,
-			Files:     logpb.FromFiles(e.Files),
-			Forwarded: e.Forwarded,
-			Mentions:  e.Mentions,
-		}).MarshalVT()
+		content, err := logpb.MarshalContent(e)
 		if err != nil {
 			return err
 		}
@@ -83,41 +77,22 @@ func (s *Store) encryptWith(key keyring.ID, c *changes) (err error) {
 	return nil
 }
 
-func hasContent(e *event.Event) bool {
-	return e.Text != "" || len(e.Data) > 0 || len(e.Files) > 0 || e.Forwarded != "" || len(e.Mentions) > 0
-}
-
-// withoutContent returns a copy of an event with only what stays readable.
-func withoutContent(e *event.Event) *event.Event {
-	bare := *e
-	bare.Text = ""
-	bare.Data = nil
-	bare.Files = nil
-	bare.Forwarded = ""
-	bare.Mentions = nil
-	return &bare
-}
-
 // decryptEvent adds the content in sealed, which may be nil, to an event. If its key is lost, the event stays empty.
 func (s *Store) decryptEvent(e *event.Event, sealed []byte) error {
 	if sealed == nil {
 		return nil
 	}
 
-	content := &logpb.Event{}
+	content := &event.Event{}
 	plain, err := s.cfg.Keyring.Decrypt(sealed, s.eventRow(eventID{e.Conv, e.ID()}))
 	if err == nil {
-		err = content.UnmarshalVT(plain)
+		content, err = logpb.UnmarshalContent(plain)
 	}
 	if err != nil && !keyring.IsLost(err) {
 		return fmt.Errorf("event %s of %s: %w", e.ID(), e.Conv, err)
 	}
 
-	e.Text = content.GetText()
-	e.Data = content.GetData()
-	e.Files = logpb.ToFiles(content.GetFiles())
-	e.Forwarded = content.GetForwarded()
-	e.Mentions = content.GetMentions()
+	*e = *e.WithContentOf(content)
 	return nil
 }
 

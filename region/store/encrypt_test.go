@@ -259,7 +259,7 @@ func TestNodeWithoutThePrimaryKeyNeitherWritesNorTrims(t *testing.T) {
 	}, time.Minute, 5*time.Millisecond)
 	content, err := contentOf(t, st, room, id)
 	require.NoError(t, err)
-	require.Equal(t, "the text \x00", content.Text)
+	require.Equal(t, "the text \x00", content.Stored.Text)
 }
 
 func TestDeletionsAndRetentionRemoveCiphertext(t *testing.T) {

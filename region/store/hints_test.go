@@ -71,7 +71,7 @@ func TestHistoryIsWrittenAndReadIfHintsAreRejected(t *testing.T) {
 	reader := us.idleStore(nil)
 	found, err := reader.Contents(t.Context(), room, []event.ID{kept, gone})
 	require.NoError(t, err, "the first request doesn't fail")
-	require.Equal(t, []string{"kept", ""}, []string{found[kept].Text, found[gone].Text})
+	require.Equal(t, []string{"kept", ""}, []string{found[kept].Stored.Text, found[gone].Stored.Text})
 	require.Equal(t, []string{"LOOKUP", "@"}, reader.rejectedHints)
 	require.Nil(t, reader.lastFailure.Load())
 

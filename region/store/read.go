@@ -132,7 +132,7 @@ func (r *contentReader) scan(row pgx.Row) error {
 	if raw != nil {
 		text = string(raw)
 	}
-	r.found[id] = history.Content{Text: text, Data: data, Files: other.Files}
+	r.found[id] = history.Content{Stored: &event.Event{Text: text, Data: data, Files: other.Files}}
 	if sealed != nil {
 		r.encrypted[id] = sealed
 	}
@@ -160,7 +160,7 @@ func (s *Store) decryptContents(conv event.Conv, sealed map[event.ID][]byte, fou
 			s.unreadableLog.Do(func() { s.cfg.Logger.Error("cannot decrypt a message in the database", "err", err) })
 			return err
 		}
-		found[id] = history.Content{Text: e.Text, Data: e.Data, Files: e.Files}
+		found[id] = history.Content{Stored: e}
 	}
 	return nil
 }

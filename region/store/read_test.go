@@ -59,7 +59,7 @@ func TestFirstReadOfANodeNeedsNoPreparation(t *testing.T) {
 	before := proxy.requests.Load()
 	found, err := st.Contents(t.Context(), room, ids[:1])
 	require.NoError(t, err)
-	require.Equal(t, "old", found[ids[0]].Text)
+	require.Equal(t, "old", found[ids[0]].Stored.Text)
 	require.LessOrEqual(t, proxy.requests.Load()-before, int64(2), "the read, and a ping if the connection was idle")
 }
 

@@ -240,7 +240,7 @@ func (r *rewrite) accept(shard int, key keyring.ID, decrypt func() error) *chang
 
 func (r *rewrite) readEvent(row pgx.CollectableRow) error {
 	e, err := scanEvent(row)
-	if err != nil || (e.sealed == nil && e.damage == nil && !hasContent(e.Event)) {
+	if err != nil || (e.sealed == nil && e.damage == nil && e.IsBare()) {
 		return err
 	}
 

@@ -40,9 +40,7 @@ type Opened struct {
 
 // Unreadable returns an event without its content, and with a reason.
 func Unreadable(e *event.Event, reason error) Opened {
-	bare := *e
-	bare.Text, bare.Data, bare.Mentions, bare.Files, bare.Forwarded = "", nil, nil, nil, ""
-	return Opened{Event: &bare, Err: reason}
+	return Opened{Event: e.WithoutContent(), Err: reason}
 }
 
 // IsOutdated reports whether the event is an edit that a later one has replaced, and must be hidden.

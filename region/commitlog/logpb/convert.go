@@ -67,6 +67,22 @@ func (x *Event) Event() (*event.Event, error) {
 	}, nil
 }
 
+// MarshalContent encodes only the content of an event.
+func MarshalContent(e *event.Event) ([]byte, error) {
+	x := FromEvent(new(event.Event).WithContentOf(e))
+	x.Conv = nil
+	return x.MarshalVT()
+}
+
+// UnmarshalContent returns an event with the content that MarshalContent has encoded.
+func UnmarshalContent(encoded []byte) (*event.Event, error) {
+	x := &Event{Conv: new(event.Conv)[:]}
+	if err := x.UnmarshalVT(encoded); err != nil {
+		return nil, err
+	}
+	return x.Event()
+}
+
 // FromFiles converts files to their stored form.
 func FromFiles(files []event.File) []*File {
 	if len(files) == 0 {

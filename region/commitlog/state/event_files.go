@@ -35,15 +35,6 @@ func refuseMissingFiles(files []event.File) *Refusal {
 	return nil
 }
 
-// onlyIDs returns files without their descriptions.
-func onlyIDs(files []event.File) []event.File {
-	var ids []event.File
-	for i := range files {
-		ids = append(ids, event.File{ID: files[i].ID})
-	}
-	return ids
-}
-
 func filePrefix(file string, conv event.Conv) []byte {
 	return append(append(append([]byte{tableFile}, file...), 0), conv[:]...)
 }

@@ -329,17 +329,15 @@ func importedReaction(message *event.Event, x *logpb.Event) *event.Event {
 // importedEdit returns an edit that changes nothing, so that all clients show a message as edited. It directly follows
 // the message, because an edit with its own time would push the stamps of later messages ahead.
 func importedEdit(message *event.Event) *event.Event {
-	return &event.Event{
-		From:     message.From,
-		Conv:     message.Conv,
-		Key:      fmt.Sprintf("imported-edit-%x", event.HashKey(message.Conv, message.From, message.Key)),
-		Kind:     event.KindEdit,
-		Text:     message.Text,
-		Data:     message.Data,
-		Mentions: message.Mentions,
-		Ref:      message.ID(),
-		Thread:   message.Root(),
+	edit := &event.Event{
+		From:   message.From,
+		Conv:   message.Conv,
+		Key:    fmt.Sprintf("imported-edit-%x", event.HashKey(message.Conv, message.From, message.Key)),
+		Kind:   event.KindEdit,
+		Ref:    message.ID(),
+		Thread: message.Root(),
 	}
+	return edit.WithEdit(message)
 }
 
 // importMessage writes a message with its edit, its reactions and its pin, unless the conversation has it already. A

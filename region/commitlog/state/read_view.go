@@ -313,9 +313,7 @@ func (r Reader) withLatestEdit(c *conversation, id event.ID) (*event.Event, erro
 
 	latest, err := r.LatestEditOf(e)
 	if latest != nil && !latest.Stored && latest.HasContent() {
-		e.Text = latest.Text
-		e.Data = latest.Data
-		e.Mentions = latest.Mentions
+		e = e.WithEdit(latest)
 	}
 	return e, err
 }

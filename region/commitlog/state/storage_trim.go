@@ -122,12 +122,7 @@ func (t *txn) trimEvent(e *event.Event, row uint64) error {
 		return err
 	}
 
-	trimmed := e.Emptied()
-	trimmed.Stored = true
-	trimmed.Mentions = e.Mentions
-	trimmed.Forwarded = e.Forwarded
-	trimmed.Files = onlyIDs(e.Files)
-	return t.put(eventKey(e.Conv, e.ID()), logpb.FromEvent(trimmed))
+	return t.put(eventKey(e.Conv, e.ID()), logpb.FromEvent(e.Trimmed()))
 }
 
 // isLastMessage reports whether an event is the View.LastMessage of a conversation, which may be nil.

@@ -1,0 +1,2 @@
+// Package eventtest has events for tests.
+package eventtest
