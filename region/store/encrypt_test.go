@@ -174,6 +174,7 @@ func TestRotationEncryptsRotatesAndDecryptsOneRegion(t *testing.T) {
 		plain, other := dump(t, url, near), dump(t, url, far)
 		want, err := us.idleStore(nil).Contents(t.Context(), room, []event.ID{id, crafted})
 		require.NoError(t, err)
+		require.Len(t, want, 2)
 
 		keys := keyringtest.New(t)
 		st := us.idleStore(keys)
@@ -189,7 +190,9 @@ func TestRotationEncryptsRotatesAndDecryptsOneRegion(t *testing.T) {
 
 			got, err := us.idleStore(keyringtest.New(t, numbers[0])).Contents(t.Context(), room, []event.ID{id, crafted})
 			require.NoError(t, err)
-			require.Equal(t, want, got)
+			for id, content := range want {
+				require.Equal(t, content.AddTo(&event.Event{}), got[id].AddTo(&event.Event{}))
+			}
 			if numbers[0] != 0 {
 				require.Empty(t, readableSecrets(t, url, near))
 			}
@@ -222,7 +225,7 @@ func TestUnreadableRowsAreErrorsAndStayAsTheyAre(t *testing.T) {
 	wrong.cfg.Keyring.SetKeys(keyringtest.Keys(2), keyringtest.ID(1))
 	content, err := contentOf(t, wrong, room, id)
 	require.NoError(t, err, "the key is declared lost")
-	require.Zero(t, content)
+	require.True(t, content.Stored.IsBare())
 	_, err = rotateOnce(t, wrong)
 	require.NoError(t, err)
 	require.Equal(t, stored, dump(t, url, "us-east"))
