@@ -24,6 +24,14 @@ let invitation; // ada's link to General
 
 after(() => assert.deepEqual([ada, grace, linus, ken].flatMap((member) => member?.problems ?? []), []));
 
+/** Replaces `invitation` with a new link. */
+async function inviteAgain() {
+  await ada.button('Invite people').click();
+  await ada.button('Create invite link').click();
+  invitation = await ada.input('Invite link').inputValue();
+  await ada.closeDialogs();
+}
+
 step('the printed link creates the first administrator, who invites the team', async () => {
   ada = await arrive('ada', SETUP_LINK);
   await ada.reaches('Set up Parley');
@@ -165,10 +173,7 @@ step('a user changes their password, and adds, renames and removes a passkey', a
   await ada.sees('Passkey removed.');
   await ada.closeDialogs();
 
-  await ada.button('Invite people').click(); // the new password has revoked her link
-  await ada.button('Create invite link').click();
-  invitation = await ada.input('Invite link').inputValue();
-  await ada.closeDialogs();
+  await inviteAgain(); // the new password has revoked her link
 });
 
 step('a user with only a passkey confirms with it, and adds a password', async () => {
@@ -397,6 +402,7 @@ step('the console shows the regions, the SLO report, and all of this in the audi
 });
 
 step('a name is suggested without its accents', async () => {
+  await inviteAgain(); // ken’s deactivation has revoked the link with which he joined
   const marta = await arrive('marta', invitation);
   await marta.register({ fullName: 'Marta Álvarez' });
   await marta.send('Hola');
