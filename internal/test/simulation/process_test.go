@@ -157,7 +157,8 @@ func playExactly(t *testing.T, s *Scenario, request playRequest) playResponse {
 	}
 	vfs.Default = constantDisk{vfs.Default}
 	t.Chdir(*playDir)
-	t.Setenv("TMPDIR", ".") // nodes report their paths to each other
+	t.Setenv("TMPDIR", ".")           // nodes report their paths to each other
+	t.Setenv("PWD", "/proc/self/cwd") // and the absolute path of their credential to operators
 
 	recorder := replay.Start(t, replay.Options{Schedule: s.Schedule, IsVerbose: request.IsVerbose})
 	request.Options.ObserveWrite = recorder.ObserveWrite
