@@ -1,7 +1,10 @@
 package cluster
 
 import (
+	"errors"
+
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -21,14 +24,17 @@ func fromResult(r state.Result) *clusterpb.Result {
 	}
 
 	if f := r.Refusal; f != nil {
-		code, message := f.Encode()
+		code, message := state.EncodeRefusal(f)
+		missing := &state.Missing{}
+		errors.As(f, &missing)
 		x.Refusal = &clusterpb.Refusal{
 			Code:                string(code),
 			Message:             message,
-			Conv:                f.Conv[:],
-			Have:                logpb.FromCursor(f.Have),
-			Want:                logpb.FromCursor(f.Want),
-			UnknownConversation: f.UnknownConversation,
+			Detail:              f.Detail(),
+			Conv:                missing.Conv[:],
+			Have:                logpb.FromCursor(missing.Have),
+			Want:                logpb.FromCursor(missing.Want),
+			UnknownConversation: missing.UnknownConversation,
 		}
 	}
 	return x
@@ -48,11 +54,15 @@ func toResult(x *clusterpb.Result) (state.Result, error) {
 		if err != nil {
 			return r, err
 		}
-		r.Refusal = state.DecodeRefusal(state.Code(f.GetCode()), f.GetMessage())
-		r.Refusal.Conv = conv
-		r.Refusal.UnknownConversation = f.GetUnknownConversation()
-		r.Refusal.Have = logpb.ToCursor(f.GetHave())
-		r.Refusal.Want = logpb.ToCursor(f.GetWant())
+		r.Refusal = state.DecodeRefusal(coded.Code(f.GetCode()), f.GetMessage(), f.GetDetail())
+		if r.Refusal.Code == coded.MissingEvents {
+			r.Refusal.Cause = &state.Missing{
+				Conv:                conv,
+				Have:                logpb.ToCursor(f.GetHave()),
+				Want:                logpb.ToCursor(f.GetWant()),
+				UnknownConversation: f.GetUnknownConversation(),
+			}
+		}
 	}
 	return r, nil
 }

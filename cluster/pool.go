@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -12,10 +11,10 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/cluster/internal/clusterpb"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -29,7 +28,7 @@ func (c *Cluster) changePool(ctx context.Context, request *clusterpb.VotersReque
 		return fromStatus(err)
 	})
 	if err != nil {
-		return nil, fmt.Errorf("commit log shard 0: %w", plainError(err))
+		return nil, fmt.Errorf("commit log shard 0: %w", err)
 	}
 
 	_ = c.fetchTable(ctx, leader, true) // if it fails, this node's table shows the change a moment later
@@ -138,7 +137,7 @@ func (c *Cluster) writeTable(ctx context.Context, local *commitlog.Shard, before
 
 	table.Revision = before.GetRevision() + 1
 	_, err := shard.Shard{Client: shard.Local(local)}.Execute(ctx, &logpb.Command{SetPlacement: table})
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
+	if coded.CodeOf(err) == coded.Conflict {
 		return errTableChanged
 	}
 

@@ -12,10 +12,10 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -63,7 +63,7 @@ func TestVoterWithLowDiskHandsOverLeadership(t *testing.T) {
 			return false
 		}
 		require.NoError(t, err)
-		require.True(t, result.Refusal == nil || result.Refusal.Code == state.BacklogFull)
+		require.True(t, result.Refusal == nil || result.Refusal.Code == coded.BacklogFull)
 		return result.Refusal != nil
 	}
 	// An accepted message with the same key would remain a duplicate, so each attempt uses a new room.

@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -125,7 +124,7 @@ func (c *Cluster) voters(
 		}
 
 		isOutcomeUnknown := errors.Is(err, shard.ErrUnavailable)
-		err = fmt.Errorf("commit log shard %d: %w", i, plainError(err))
+		err = fmt.Errorf("commit log shard %d: %w", i, err)
 		if name := request.GetRemove(); name != "" && (i > 0 || isOutcomeUnknown) {
 			err = fmt.Errorf("%w. Some shards may already have removed %s: once every shard has a leader, "+
 				"run parley admin voters --remove %s again", err, name, name)
@@ -137,14 +136,6 @@ func (c *Cluster) voters(
 		return nil, err
 	}
 	return all, nil
-}
-
-// plainError strips the gRPC status code from a refusal, because operators read the message.
-func plainError(err error) error {
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
-		return errors.New(refusal.Message)
-	}
-	return err
 }
 
 // callLeader sends a request to the leader of a shard, which may be this node, and to the next leader if the leadership

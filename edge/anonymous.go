@@ -7,9 +7,11 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 // anonymousBurst is the burst of Limits.RequestsPerAddress: an address can save up its allowance for this long.
@@ -43,9 +45,7 @@ func (s *Server) AdmitAnonymous(ctx context.Context, r *http.Request, token stri
 	}
 
 	s.metrics.refusedConnections.WithLabelValues("rate").Inc()
-	return &wire.Error{
-		Code:    wire.CodeRateLimited,
-		Message: sentence.NetworkRateLimited,
-		RetryMS: max(wait, time.Second).Milliseconds(),
-	}
+	e := errorframe.New(coded.RateLimited, sentence.NetworkRateLimited)
+	e.RetryMS = max(wait, time.Second).Milliseconds()
+	return e
 }

@@ -9,10 +9,12 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/api"
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 // AccountOf implements api.Server.
@@ -62,7 +64,7 @@ func StopWhen(w http.ResponseWriter, hasLostAccess func() bool) http.ResponseWri
 }
 
 // WriteError responds with an error of the HTTP API. It is for Config.Admin and Config.Export.
-func WriteError(w http.ResponseWriter, e *wire.Error) { api.WriteError(w, e) }
+func WriteError(w http.ResponseWriter, e *coded.Error) { api.WriteError(w, errorframe.Of(e)) }
 
 // ResolveUser implements api.Server.
 func (s *Server) ResolveUser(ctx context.Context, name string) (string, error) {

@@ -22,6 +22,7 @@
 //	internal/policy         who may send a request, and what it costs
 //	internal/limits         rate limits, overload and reconnect pacing
 //	internal/hub            reads the commit log, and passes each event to the sessions of members
+//	internal/errorframe     turns a refusal into the error that a client receives
 //	internal/sendqueue      holds what waits to be written to a client
 //	internal/api            the HTTP API, whose requests mostly become frames; event streams and webhooks
 //	internal/login          registration, passwords and passkeys

@@ -17,8 +17,8 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
@@ -188,7 +188,7 @@ func (s *Server) findHome(ctx context.Context, h *clientHello, entry entryPoint)
 		if errors.Is(err, homes.ErrAdministratorName) || errors.Is(err, signup.ErrNotRegistered) {
 			return refuseToken(h, "token: "+err.Error(), "the token was rejected")
 		}
-		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) { // a built-in account may have the name
+		if refusal := (*coded.Error)(nil); errors.As(err, &refusal) { // a built-in account may have the name
 			if err := s.verifier.CheckNotRevoked(ctx, h.identity); errors.Is(err, auth.ErrInvalid) {
 				return refuseToken(h, err.Error(), "the token was rejected")
 			}

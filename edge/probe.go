@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/request"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -146,7 +147,7 @@ func (s *Server) commitProbe(ctx context.Context, conv event.Conv) error {
 
 	message := &logpb.Event{Conv: conv[:], From: probeSender, Key: "probe", Kind: event.KindMessage}
 	result, err := s.region.ShardOf(conv).AppendSync(ctx, &logpb.Command{PostEvent: message})
-	if err == nil && result.Refusal != nil && result.Refusal.Code != state.NotFound {
+	if err == nil && result.Refusal != nil && result.Refusal.Code != coded.NotFound {
 		return result.Refusal
 	}
 	return err

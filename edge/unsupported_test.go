@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -62,7 +63,7 @@ func TestOnlyUnknownRequestsAreUnsupported(t *testing.T) {
 		cfg.Region = region.New("us-east", shards, nil)
 	})
 	for code, err := range map[string]error{
-		wire.CodeBadRequest:  &state.Refusal{Code: state.BadRequest, Message: `name: "unknown command": want another`},
+		wire.CodeBadRequest:  coded.Errorf(coded.BadRequest, "%s", `name: "unknown command": want another`),
 		wire.CodeUnsupported: shard.ErrUnsupported,
 	} {
 		p, _ := n.connect("user-" + code)

@@ -14,9 +14,9 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/peers"
@@ -353,7 +353,7 @@ func (m *Manager) releaseDrained(ctx context.Context) error {
 // replace stores the keys in use. It is not an error if another node has changed them first.
 func (m *Manager) replace(ctx context.Context, next *logpb.KeysInUse) error {
 	_, err := m.cfg.Shards[0].Execute(ctx, &logpb.Command{SetKeysInUse: next})
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
+	if coded.CodeOf(err) == coded.Conflict {
 		return nil
 	}
 	return err

@@ -6,6 +6,8 @@
 //	atomicfile           replaces files atomically and durably
 //	clock                copes with jumps of the wall clock
 //	clock/clocktest      runs tests in virtual time
+//	coded                the error with which the server refuses a request
+//	coded/codedpb        its form between nodes
 //	cpu                  measures the load on the processors
 //	fanout               asks several regions, shards or nodes in parallel
 //	knob                 lets the simulation lower internal limits

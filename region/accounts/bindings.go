@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -303,7 +304,7 @@ func (bs *Bindings) Binding(ctx context.Context, user string) (*logpb.Binding, e
 // ClaimAccount writes the Claim or the Note of an Account. The error wraps ErrNameTaken if someone else was faster.
 func (bs *Bindings) ClaimAccount(ctx context.Context, a Account) error {
 	_, err := bs.shards.OfUser(a.User).Execute(ctx, &logpb.Command{ClaimAccount: a.Claim, ChangeLogin: a.Note})
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.Conflict {
+	if coded.CodeOf(err) == coded.Conflict {
 		return fmt.Errorf("%w: %s belongs to another person", ErrNameTaken, a.User)
 	}
 	return shard.RetryIfReserved(err)

@@ -8,10 +8,10 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -32,25 +32,25 @@ func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest
 		reply, err = ls.remote.ServeLogin(ctx, region, q)
 	}
 
-	code := state.Code(reply.GetCode())
+	code := coded.Code(reply.GetCode())
 	switch {
 	case err != nil || code == "":
 		return reply, err
-	case code == state.Conflict && q.GetChange() == nil:
+	case code == coded.Conflict && q.GetChange() == nil:
 		return nil, ErrNameTaken
-	case code == state.Forbidden && q.GetChange().GetAdministrator() != "": // the role may have ended
+	case code == coded.Forbidden && q.GetChange().GetAdministrator() != "": // the role may have ended
 	case refusalErrors[code] != nil:
 		return nil, refusalErrors[code]
 	}
-	return nil, &state.Refusal{Code: code, Message: reply.GetMessage()}
+	return nil, coded.Decode(code, reply.GetMessage(), reply.GetDetail())
 }
 
-var refusalErrors = map[state.Code]error{
-	state.Conflict:     ErrStale,
-	state.Forbidden:    ErrDeactivated,
-	state.Moved:        ErrReadOnly,
-	state.NameReserved: shard.ErrNameReserved,
-	state.NotFound:     ErrNoAccount,
+var refusalErrors = map[coded.Code]error{
+	coded.Conflict:     ErrStale,
+	coded.Forbidden:    ErrDeactivated,
+	coded.Moved:        ErrReadOnly,
+	coded.NameReserved: shard.ErrNameReserved,
+	coded.NotFound:     ErrNoAccount,
 }
 
 // ServeLocal handles a request in this region, whichever region has sent it.
@@ -78,8 +78,9 @@ func (ls *Logins) ServeLocal(ctx context.Context, q *logpb.LoginRequest) (*logpb
 		err = shard.ErrUnsupported
 	}
 
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
-		return &logpb.LoginReply{Code: string(refusal.Code), Message: refusal.Message}, nil
+	if refusal := (*coded.Error)(nil); errors.As(err, &refusal) {
+		reply := &logpb.LoginReply{Code: string(refusal.Code), Message: refusal.Message, Detail: refusal.Detail()}
+		return reply, nil
 	}
 	return &logpb.LoginReply{Login: record, VotesAmong: votesAmong}, err
 }

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -187,8 +188,8 @@ func (ls *Logins) redeem(ctx context.Context, o openLink, c *logpb.LoginChange) 
 	c.Administrator = o.field.GetWarrant().GetBasis().GetUser()
 
 	record, err := ls.changeIn(ctx, o.region, c)
-	var refusal *state.Refusal
-	hasLostRole := errors.As(err, &refusal) && refusal.Code == state.Forbidden
+	var refusal *coded.Error
+	hasLostRole := errors.As(err, &refusal) && refusal.Code == coded.Forbidden
 	if hasLostRole || errors.Is(err, ErrStale) || errors.Is(err, ErrReadOnly) {
 		return nil, ErrLinkInvalid
 	}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -96,7 +97,7 @@ func (ls *Logins) checkFree(ctx context.Context, sh shard.Shard, name string) er
 	}
 	found, err := sh.Logins(ctx, &logpb.LoginsQuery{Name: name})
 	if found.GetTaken() {
-		return &state.Refusal{Code: state.Conflict, Message: "user " + name + " exists"}
+		return coded.Errorf(coded.Conflict, "user %s exists", name)
 	}
 	return err
 }

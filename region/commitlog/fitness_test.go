@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 // fakeDisk is a disk whose free space a test sets.
@@ -177,7 +177,7 @@ func TestDiskReserveIsKeptForReplication(t *testing.T) {
 		r, err := shardOf(t, l, id).AppendSync(t.Context(), say(id, "ann", fmt.Sprint(tries), "hello"))
 		require.NoError(t, err)
 		if r.Refusal != nil {
-			require.Equal(t, state.BacklogFull, r.Refusal.Code)
+			require.Equal(t, coded.BacklogFull, r.Refusal.Code)
 		}
 		return r.Refusal != nil
 	}

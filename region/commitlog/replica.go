@@ -3,6 +3,7 @@ package commitlog
 import (
 	"context"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -78,8 +79,8 @@ type Found struct {
 	More     bool
 	// Failure says why the index cannot be used now. It is empty otherwise.
 	Failure string
-	// Refusal says what is wrong with the query. It is empty otherwise.
-	Refusal string
+	// Refusal says what is wrong with the query. It is nil otherwise.
+	Refusal *coded.Error
 	// IsIncomplete means that the index lacks messages: it is being built, or is behind the log.
 	IsIncomplete bool
 	// HasConversation means that the user has a conversation with the name in the query.

@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -117,7 +118,7 @@ func (s *scattered) requireRecovered(t *testing.T, want ...int) {
 	var got []int
 	for _, conv := range s.rooms {
 		events, _, err := shardOf(t, l, conv).Page(conv, state.Query{Forward: true, Limit: 10})
-		if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) {
+		if refusal := (*coded.Error)(nil); !errors.As(err, &refusal) {
 			require.NoError(t, err)
 		}
 		got = append(got, max(0, len(events)-1))

@@ -63,8 +63,8 @@ type Config struct {
 // Errors of an upload or download. Others wrap shard.ErrUnavailable: file storage or another region is unavailable.
 var (
 	ErrNotFound = errors.New("no such file")
-	// ErrRefused is wrapped by errors for content or descriptions that are not permitted. Its text must not change:
-	// the edge strips it from the errors of other regions, which may run another version.
+	// ErrRefused is wrapped by errors for content or descriptions that are not permitted.
+	// They are of the type coded.Error.
 	ErrRefused = errors.New("file refused")
 )
 

@@ -295,6 +295,6 @@ func TestPreviewIsTurnedAsThePhoto(t *testing.T) {
 func TestSizeLimitIsShownWithoutAnExponent(t *testing.T) {
 	t.Parallel()
 	for n, want := range map[int64]string{100: "100 bytes", 1536: "1.5 KB", 100 << 20: "100 MB", 50 << 30: "50 GB"} {
-		require.Equal(t, "This file is too large. The limit is "+want+".", tooLarge(n))
+		require.Equal(t, "This file is too large. The limit is "+want+".", tooLarge(n).Message)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -138,7 +139,7 @@ func (f *Files) checkMemberUse(ctx context.Context, conv event.Conv, id, user st
 	}
 
 	err = shard.Set(r.Shards()).CheckMember(ctx, user, conv)
-	if _, isRefused := errors.AsType[*state.Refusal](err); isRefused {
+	if _, isRefused := errors.AsType[*coded.Error](err); isRefused {
 		return ErrNotFound
 	}
 	if err != nil {

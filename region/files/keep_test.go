@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/grpc"
 
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
@@ -322,7 +322,7 @@ func TestUploadDoesNotCrossTheBorderOfAZone(t *testing.T) {
 		if err == nil {
 			return ""
 		}
-		var refusal *state.Refusal
+		var refusal *coded.Error
 		require.ErrorAs(t, err, &refusal)
 		return refusal.Message
 	}

@@ -35,7 +35,7 @@ const (
 )
 
 // errOverQuota is shown to users as it is.
-var errOverQuota = refusalf("%s", sentence.FileOverQuota)
+var errOverQuota = refusalWith(sentence.FileOverQuota)
 
 // payerOf returns the user toward whose quota and shares a user's files count: the creator of a bot, or else the user.
 func (f *Files) payerOf(ctx context.Context, user string) string {

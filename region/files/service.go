@@ -5,11 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 
 	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
@@ -28,16 +29,16 @@ func toStatus(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, ErrNotFound):
-		return shard.ToStatus(&state.Refusal{Code: state.NotFound, Message: err.Error()})
+		return shard.ToStatus(coded.Errorf(coded.NotFound, "%s", err))
 	case errors.Is(err, ErrRefused):
-		return shard.ToStatus(&state.Refusal{Code: state.BadRequest, Message: err.Error()})
+		return shard.ToStatus(err)
 	}
 	return shard.ToStatus(fmt.Errorf("%w: %w", shard.ErrUnavailable, err))
 }
 
 // remoteError converts the error of a call to the files of the region home.
 func remoteError(home string, err error) error {
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	switch {
 	case err == nil:
 		return nil
@@ -45,17 +46,13 @@ func remoteError(home string, err error) error {
 		return refusalf("region %s has no file storage", home)
 	case !errors.As(err, &refusal):
 		return errors.Join(shard.ErrUnavailable, err)
-	case refusal.Code == state.NotFound:
+	case refusal.Code == coded.NotFound:
 		return ErrNotFound
 	}
-	return &remoteRefusal{refusal.Message}
+	text := refusal.Text
+	text.Message = strings.TrimPrefix(text.Message, "file refused: ") // 1.3.0 needs it
+	return refusalWith(text)
 }
-
-// remoteRefusal is an ErrRefused of another region.
-type remoteRefusal struct{ message string }
-
-func (r *remoteRefusal) Error() string { return r.message }
-func (r *remoteRefusal) Unwrap() error { return ErrRefused }
 
 func toFile(x *logpb.File) event.File {
 	if x == nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -30,13 +31,13 @@ const (
 
 // Errors of BeginUpload, which users see as they are.
 var (
-	errUserUploads = errors.New(sentence.UploadWaitsForUser)
-	errNodeUploads = errors.New(sentence.UploadWaitsForServer)
+	errUserUploads = coded.New(coded.RateLimited, sentence.UploadWaitsForUser)
+	errNodeUploads = coded.New(coded.RateLimited, sentence.UploadWaitsForServer)
 )
 
 // BeginUpload admits a request of a user that writes content. end must be called after it. An error means that the
 // client should try again later.
-func (f *Files) BeginUpload(ctx context.Context, user string) (end func(), err error) {
+func (f *Files) BeginUpload(ctx context.Context, user string) (end func(), _ *coded.Error) {
 	payer := f.payerOf(ctx, user)
 	switch err := f.uploads.TryAcquire(payer); {
 	case errors.Is(err, share.ErrShareUsed):

@@ -40,7 +40,7 @@ func (f *Files) typeOf(stated string, head []byte) (string, error) {
 		return refined, nil
 	}
 	if !f.permits(detected) {
-		return "", refusalf("%s", sentence.FileTypeNotAllowed(detected, strings.Join(f.cfg.Types, ", ")))
+		return "", refusalWith(sentence.FileTypeNotAllowed(detected, strings.Join(f.cfg.Types, ", ")))
 	}
 	return detected, nil
 }

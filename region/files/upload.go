@@ -12,6 +12,7 @@ import (
 	"unicode"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -70,13 +71,18 @@ func newSuffix() string { return strings.ToLower(rand.Text()) }
 
 func newBytes(data []byte) io.Reader { return bytes.NewReader(data) }
 
+// refusalWith returns an ErrRefused with a text.
+func refusalWith(text sentence.Text) error {
+	return &coded.Error{Code: coded.BadRequest, Text: text, Cause: ErrRefused}
+}
+
 func refusalf(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrRefused, fmt.Sprintf(format, args...))
+	return refusalWith(sentence.Plain(fmt.Sprintf(format, args...)))
 }
 
 // tooLarge returns the sentence for a file over a limit in bytes. It uses the largest unit that the limit fills, as in
 // 1.5 MB.
-func tooLarge(limit int64) string {
+func tooLarge(limit int64) sentence.Text {
 	in := func(unit float64) string { return fmt.Sprintf("%.4g", float64(limit)/unit) }
 	switch {
 	case limit >= 1<<30:
@@ -92,10 +98,10 @@ func tooLarge(limit int64) string {
 // Create implements Uploads.
 func (l localUploads) Create(ctx context.Context, user string, file event.File) (Upload, error) {
 	if file.Size < 1 {
-		return Upload{}, refusalf("%s", sentence.FileEmpty)
+		return Upload{}, refusalWith(sentence.FileEmpty)
 	}
 	if file.Size > l.cfg.MaxBytes {
-		return Upload{}, refusalf("%s", tooLarge(l.cfg.MaxBytes))
+		return Upload{}, refusalWith(tooLarge(l.cfg.MaxBytes))
 	}
 
 	stated := parseType(file.Type)

@@ -7,9 +7,9 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
@@ -55,7 +55,7 @@ func (f *Files) uses(ctx context.Context, ids ...string) (all []*logpb.FileUse, 
 	return all, nil
 }
 
-// CheckZone returns a *state.Refusal if a message to a conversation would put an uploaded file and a pinned room on
+// CheckZone returns a *coded.Error if a message to a conversation would put an uploaded file and a pinned room on
 // different sides of the room's zone.
 func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error {
 	r, err := f.startedRegion()
@@ -74,10 +74,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 	uses = slices.DeleteFunc(uses, (*logpb.FileUse).GetDeleted)
 
 	if len(uses) == 0 && !zone.Allows(HomeOf(id)) {
-		return &state.Refusal{
-			Code:    state.Forbidden,
-			Message: sentence.FileOutsideZone,
-		}
+		return coded.New(coded.Forbidden, sentence.FileOutsideZone)
 	}
 
 	covers := func(u *logpb.FileUse) bool {
@@ -85,7 +82,7 @@ func (f *Files) CheckZone(ctx context.Context, conv event.Conv, id string) error
 		return !convOf(u).IsPinned() || (zone != nil && !slices.ContainsFunc(zone.GetRegions(), isOutside))
 	}
 	if len(uses) > 0 && !slices.ContainsFunc(uses, covers) {
-		return &state.Refusal{Code: state.Forbidden, Message: sentence.FilePinnedToZone(uses[0].GetZone())}
+		return coded.New(coded.Forbidden, sentence.FilePinnedToZone(uses[0].GetZone()))
 	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -122,7 +123,7 @@ func WriteBackfill(ctx context.Context, sh shard.Shard, c *state.View, page Page
 		switch {
 		case err != nil:
 			return err
-		case result.Refusal != nil && result.Refusal.Code == state.WrongPosition:
+		case result.Refusal != nil && result.Refusal.Code == coded.WrongPosition:
 			return nil // another backfill or a drop came first
 		case result.Refusal != nil:
 			return result.Refusal

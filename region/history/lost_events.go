@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -112,7 +113,7 @@ func isComplete(after, upto event.Cursor, page Page) bool {
 // emptyPage returns the page of a region that has no events to add for the region that asks.
 func emptyPage(q Request) (Page, error) {
 	if !q.Before.IsZero() && q.BeforeAt.Origin == "" {
-		return Page{}, &state.Refusal{Code: state.NotFound, Message: "before: " + q.Before.String() + " was lost"}
+		return Page{}, coded.Errorf(coded.NotFound, "before: %s was lost", q.Before)
 	}
 	return Page{BeforeAt: q.BeforeAt, Thread: q.Thread}, nil
 }

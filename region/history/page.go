@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -44,7 +45,7 @@ func (p pager) readPage(ctx context.Context, conv event.Conv, q Request, read pa
 		return Page{IsDeleted: true}, nil // an error would stop readers that go through all conversations
 	}
 	if c == nil || isDeleted {
-		return Page{}, &state.Refusal{Code: state.NotFound, Message: "conv: no such conversation"}
+		return Page{}, coded.Errorf(coded.NotFound, "conv: no such conversation")
 	}
 
 	if len(q.Messages) > 0 {
@@ -193,7 +194,7 @@ func pageOfLog(ctx context.Context, sh shard.Shard, conv event.Conv, q Request) 
 
 // noSuchEvent returns the error for a field of a request that names an event that does not exist.
 func noSuchEvent(field string, id event.ID) error {
-	return &state.Refusal{Code: state.NotFound, Message: field + ": no event " + id.String() + " in this conversation"}
+	return coded.Errorf(coded.NotFound, "%s", field+": no event "+id.String()+" in this conversation")
 }
 
 // threadOf returns the first event of the thread to which an event belongs, or the zero value if the event is below the

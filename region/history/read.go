@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -160,6 +161,6 @@ func afterStall(ctx context.Context, d time.Duration, f func()) (_ context.Conte
 	return progress.WithObserver(ctx, func() { timer.Reset(transferPatience) }), timer.Stop
 }
 
-func isRefusal(err error) bool { return errors.As(err, new(*state.Refusal)) }
+func isRefusal(err error) bool { return errors.As(err, new(*coded.Error)) }
 
 func isTrimmed(e *event.Event) bool { return e.Stored }

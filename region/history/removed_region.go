@@ -3,12 +3,11 @@ package history
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -81,7 +80,7 @@ func askAll[T any](ctx context.Context, h *History, askedRegions []string, ask f
 func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Request) ([]Page, error) {
 	pages, err := askAll(ctx, h, q.AskedRegions, func(ctx context.Context, name string) (Page, error) {
 		page, err := h.remote.Page(ctx, name, conv, q)
-		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
+		if coded.CodeOf(err) == coded.NotFound {
 			err = nil // that region doesn't have the event that the query names
 		}
 		return page, err

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/event"
@@ -26,7 +27,8 @@ type SearchResult struct {
 	Messages []FoundMessage
 	More     bool
 	// Failure, Refusal, IsIncomplete and HasConversation are as in commitlog.Found.
-	Failure, Refusal              string
+	Failure                       string
+	Refusal                       *coded.Error
 	IsIncomplete, HasConversation bool
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -103,9 +104,9 @@ func TestMoveContinuesAfterChangesThatDoNotOpposeIt(t *testing.T) {
 func TestCancellationEndsAMoveThatIsBeingPrepared(t *testing.T) {
 	t.Parallel()
 	h := newHomeOfAnn(t)
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	require.ErrorAs(t, h.moveWith("bb", func(h homeOfAnn) { h.move("aa") }), &refusal)
-	require.Equal(t, state.Conflict, refusal.Code)
+	require.Equal(t, coded.Conflict, refusal.Code)
 	h.requireSettledIn("aa")
 }
 
@@ -123,8 +124,8 @@ func TestCancellationEndsAMoveThatStartsMeanwhile(t *testing.T) {
 func TestCancellationFailsIfTheUserLeavesMeanwhile(t *testing.T) {
 	t.Parallel()
 	h := newHomeOfAnn(t)
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	require.ErrorAs(t, h.moveWith("aa", func(h homeOfAnn) { h.move("bb") }), &refusal)
-	require.Equal(t, state.Conflict, refusal.Code)
+	require.Equal(t, coded.Conflict, refusal.Code)
 	h.requireSettledIn("bb")
 }

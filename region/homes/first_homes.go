@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -116,7 +116,7 @@ func (h *Homes) learnPage(ctx context.Context, number int, after string) (last s
 		if err == nil {
 			_, err = h.recordRemoteHome(ctx, user, home)
 		}
-		if errors.Is(err, shard.ErrNameReserved) || errors.As(err, new(*state.Refusal)) {
+		if errors.Is(err, shard.ErrNameReserved) || errors.As(err, new(*coded.Error)) {
 			return nil // a conflict over one name must not hold up the others
 		}
 		return err

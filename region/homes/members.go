@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -21,13 +21,13 @@ type UnconfirmedError struct {
 func (e *UnconfirmedError) Error() string { return fmt.Sprintf("look up user %s: %v", e.Name, e.Err) }
 func (e *UnconfirmedError) Unwrap() error { return e.Err }
 
-// ResolveMembers returns users as members, with their home regions. If a user is unknown, the error is a Refusal.
+// ResolveMembers returns users as members, with their home regions. If a user is unknown, the error is a refusal.
 func (h *Homes) ResolveMembers(ctx context.Context, users []string, role string) ([]event.Member, error) {
 	members := make([]event.Member, len(users))
 	err := forUsers(ctx, users, func(ctx context.Context, i int, user string) error {
 		home, err := h.Find(ctx, user)
 		if err == nil && home == "" {
-			err = &state.Refusal{Code: state.NotFound, Message: fmt.Sprintf("user %s is not registered", user)}
+			err = coded.Errorf(coded.NotFound, "user %s is not registered", user)
 		}
 		members[i] = event.Member{User: user, Home: home, Role: role}
 		return err

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/internal/zones"
@@ -105,7 +105,7 @@ func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Tra
 	}
 
 	err = m.moveFrom(ctx, user, u, newHome, trail, report)
-	if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) || refusal.Code != state.Conflict {
+	if coded.CodeOf(err) != coded.Conflict {
 		return err
 	}
 

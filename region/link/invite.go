@@ -7,6 +7,7 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -32,7 +33,7 @@ func (l *Links) Invite(
 	case err != nil:
 		return nil, p.fromStatus(err)
 	case reply.GetCode() != "":
-		return nil, state.DecodeRefusal(state.Code(reply.GetCode()), reply.GetMessage())
+		return nil, state.DecodeRefusal(coded.Code(reply.GetCode()), reply.GetMessage(), reply.GetDetail())
 	}
 	return reply.GetInvitations(), nil
 }
@@ -45,8 +46,9 @@ func (s *Service) Invite(ctx context.Context, q *linkpb.InviteRequest) (*linkpb.
 
 	if q.GetChange() != nil {
 		err := s.region.Invitations.Change(ctx, s.region.Name(), q.GetChange())
-		if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
-			return &linkpb.InviteReply{Code: string(refusal.Code), Message: refusal.Message}, nil
+		if refusal := (*coded.Error)(nil); errors.As(err, &refusal) {
+			reply := &linkpb.InviteReply{Code: string(refusal.Code), Message: refusal.Message, Detail: refusal.Detail()}
+			return reply, nil
 		}
 		return &linkpb.InviteReply{}, toStatus(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
@@ -338,11 +339,12 @@ func (r *reader) replicate(ctx context.Context, rows *linkpb.Rows) error {
 		if refusal == nil {
 			break
 		}
-		if refusal.Code != state.MissingEvents {
+		lack, isMissing := errors.AsType[*state.Missing](refusal)
+		if !isMissing {
 			return refusal // the position has changed: read it again
 		}
-		if err := r.fetchMissing(ctx, rows, refusal); err != nil {
-			return fmt.Errorf("fetch missing events of %s: %w", refusal.Conv, err)
+		if err := r.fetchMissing(ctx, rows, lack); err != nil {
+			return fmt.Errorf("fetch missing events of %s: %w", lack.Conv, err)
 		}
 	}
 
@@ -362,7 +364,7 @@ const maxMembersAtOnce = 1000
 // already contains.
 func (r *reader) writeItems(
 	ctx context.Context, rows *linkpb.Rows, upto uint64, items []*logpb.ReplicationItem,
-) (*state.Refusal, error) {
+) (*coded.Error, error) {
 	for {
 		n := len(items)
 		// A batch with Reconcile must not be divided.
@@ -412,28 +414,28 @@ func countForEntry(items []*logpb.ReplicationItem) int {
 
 // fetchMissing fetches the events of a conversation that the log lacks, of any origin, and writes them without
 // changing the position.
-func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, refusal *state.Refusal) error {
-	if refusal.UnknownConversation {
-		r.log.Warn("missing replica of a conversation: requesting a snapshot", "conversation", refusal.Conv)
-		snapshot, err := r.requestSnapshot(ctx, refusal.Conv)
+func (r *reader) fetchMissing(ctx context.Context, rows *linkpb.Rows, lack *state.Missing) error {
+	if lack.UnknownConversation {
+		r.log.Warn("missing replica of a conversation: requesting a snapshot", "conversation", lack.Conv)
+		snapshot, err := r.requestSnapshot(ctx, lack.Conv)
 		if err != nil {
 			return err
 		}
 		return r.writeFetched(ctx, rows, []*logpb.ReplicationItem{{Snapshot: snapshot}})
 	}
 
-	view, err := r.localShard().Conversation(ctx, refusal.Conv)
+	view, err := r.localShard().Conversation(ctx, lack.Conv)
 	if err != nil {
 		return err
 	}
 
 	if r.mode == following {
-		r.log.Info("fetching missing events", "conversation", refusal.Conv, "have", refusal.Have, "want", refusal.Want)
+		r.log.Info("fetching missing events", "conversation", lack.Conv, "have", lack.Have, "want", lack.Want)
 	}
 	return r.fetch(ctx, missing{
-		conv:            refusal.Conv,
-		after:           refusal.Have,
-		upto:            refusal.Want,
+		conv:            lack.Conv,
+		after:           lack.Have,
+		upto:            lack.Want,
 		waiting:         rows,
 		isFormerReplica: view != nil && !view.NeedsReplica,
 		write: func(items []*logpb.ReplicationItem) error {

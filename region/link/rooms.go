@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -37,7 +38,7 @@ func (l *Links) ChangeRoom(ctx context.Context, name string, command *logpb.Comm
 		return err
 	})
 	if reply.GetCode() != "" {
-		return state.DecodeRefusal(state.Code(reply.GetCode()), reply.GetMessage())
+		return state.DecodeRefusal(coded.Code(reply.GetCode()), reply.GetMessage(), reply.GetDetail())
 	}
 	return err
 }
@@ -48,8 +49,9 @@ func (s *Service) ChangeRoom(ctx context.Context, command *logpb.Command) (*link
 		return nil, err
 	}
 	err := s.region.Rooms.ChangeHere(ctx, command)
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) {
-		return &linkpb.ChangeRoomReply{Code: string(refusal.Code), Message: refusal.Message}, nil
+	if refusal := (*coded.Error)(nil); errors.As(err, &refusal) {
+		reply := &linkpb.ChangeRoomReply{Code: string(refusal.Code), Message: refusal.Message, Detail: refusal.Detail()}
+		return reply, nil
 	}
 	return &linkpb.ChangeRoomReply{}, toStatus(err)
 }

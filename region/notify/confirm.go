@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -32,10 +33,7 @@ func (n *Notifier) ChangeEmail(ctx context.Context, user, address string, issued
 		return n.region.Accounts.ChangeNotifications(ctx, &logpb.NotificationChange{User: user, Email: &address})
 	}
 	if n.cfg.Mail == nil {
-		return &state.Refusal{
-			Code:    "unsupported",
-			Message: sentence.EmailOff,
-		}
+		return coded.New(coded.Unsupported, sentence.EmailOff)
 	}
 
 	return n.SendMail(ctx, "", user, address, func() (subject, text string, err error) {

@@ -86,8 +86,8 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 	c.Sender = latest.From
 	c.From = cmp.Or(names[latest.From], latest.From)
 	c.Title = cmp.Or(titleOf(n.chat, n.settings.GetUser(), names), c.From)
-	if latest.IsCall() {
-		c.setSentence(textOf(latest))
+	if call, ok := latest.Call(); ok {
+		c.setSentence(callText(call))
 	} else {
 		c.Text = textOf(latest)
 	}
@@ -95,10 +95,7 @@ func (w *worker) contentOf(n *notification, names map[string]string) content {
 }
 
 // setSentence sets a text that the server has worded, with its ID. Such a text has no arguments.
-func (c *content) setSentence(english string) {
-	c.Text = english
-	c.TextID, _ = sentence.Identify(english)
-}
+func (c *content) setSentence(text sentence.Text) { c.Text, c.TextID = text.Message, text.TextID }
 
 // hidesContentOf reports whether a conversation's notifications omit names and text. They always do for a pinned room:
 // push services, mail servers and the webhook may store them outside its zone. The same goes for an encrypted
@@ -110,7 +107,7 @@ func (w *worker) hidesContentOf(conv event.Conv) bool {
 // textOf returns the text of a message without its formatting, or the names of its files. It describes a call.
 func textOf(e *event.Event) string {
 	if call, ok := e.Call(); ok {
-		return callText(call)
+		return callText(call).Message
 	}
 	if e.Text != "" {
 		return shorten(markdown.Plain(e.Text, cmp.Or(e.Forwarded, e.From)), maxPreview)
@@ -126,10 +123,10 @@ func textOf(e *event.Event) string {
 }
 
 // callText describes a call. Only a missed one notifies, so no other is translated.
-func callText(call event.Call) string {
+func callText(call event.Call) sentence.Text {
 	switch {
 	case call.Kind != event.KindCallMissed:
-		return call.Summary()
+		return sentence.Plain(call.Summary())
 	case call.Video:
 		return sentence.PushMissedVideoCall
 	}

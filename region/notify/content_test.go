@@ -22,7 +22,7 @@ func TestNotificationsShowPlainText(t *testing.T) {
 }
 
 func TestMessageThatReadsLikeTheServersSentenceHasNoTextID(t *testing.T) {
-	message := &event.Event{Kind: event.KindMessage, From: "ann", Text: sentence.PushMessageDeleted}
+	message := &event.Event{Kind: event.KindMessage, From: "ann", Text: sentence.PushMessageDeleted.Message}
 	n := &notification{chat: &state.View{ID: event.NewRoom(), Name: "news"}, unread: []*event.Event{message}}
 
 	c := (&worker{Notifier: &Notifier{}}).contentOf(n, nil)

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -132,7 +133,7 @@ func (w *worker) recordDigest(ctx context.Context, mailed [][]*logpb.Notice) {
 				continue
 			}
 			_, err := w.region.Shards()[i].Execute(ctx, &logpb.Command{Notices: &logpb.Notices{Mailed: notices}})
-			if refusal := (*state.Refusal)(nil); err != nil && !errors.As(err, &refusal) {
+			if refusal := (*coded.Error)(nil); err != nil && !errors.As(err, &refusal) {
 				isComplete = false
 				continue
 			}

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -31,7 +31,7 @@ type Compose func() (subject, text string, err error)
 
 // WriteMail counts an e-mail, and then composes it. The caller must close it. It requires SendsMail.
 //
-// It returns a Refusal with the code Conflict if the user or the address has had too many e-mails today. Each purpose
+// It returns a refusal with the code Conflict if the user or the address has had too many e-mails today. Each purpose
 // has its own count, so requests for one cannot use up another. The purpose for verification codes is "".
 func (n *Notifier) WriteMail(ctx context.Context, purpose, user, address string, compose Compose) (*Letter, error) {
 	l := &Letter{n: n, purpose: purpose, user: user, address: address, occasion: rand.Text()}
@@ -66,17 +66,14 @@ func (n *Notifier) SendMail(ctx context.Context, purpose, user, address string, 
 // Topic is the same for all letters with one purpose, user and address.
 func (l *Letter) Topic() string { return l.purpose + l.user + " " + l.address }
 
-// Send returns when the mail server has the letter. After an error other than a Refusal, it may be called again.
+// Send returns when the mail server has the letter. After an error other than a refusal, it may be called again.
 func (l *Letter) Send(ctx context.Context) error {
 	n := l.n
 	err := n.cfg.Mail.send(ctx, l.address, l.subject, l.text, l.occasion)
 	if errors.Is(err, errRefused) {
 		l.counted = nil
 		n.cfg.Logger.Info("the mail server rejected a recipient", "user", l.user, "err", err)
-		return &state.Refusal{
-			Code:    state.BadRequest,
-			Message: sentence.EmailRejected,
-		}
+		return coded.New(coded.BadRequest, sentence.EmailRejected)
 	}
 
 	n.observe(byMail, err)

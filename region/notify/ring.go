@@ -220,7 +220,7 @@ func callContent(start *event.Event, call string) content {
 }
 
 // ringText returns the text of a call that rings.
-func ringText(call event.Call) string {
+func ringText(call event.Call) sentence.Text {
 	if call.Video {
 		return sentence.PushIncomingVideoCall
 	}

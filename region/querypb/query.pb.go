@@ -9,6 +9,7 @@
 package querypb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
@@ -3535,6 +3536,7 @@ type Found struct {
 	More            bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
 	Failure         string                 `protobuf:"bytes,3,opt,name=failure,proto3" json:"failure,omitempty"`
 	Refusal         string                 `protobuf:"bytes,4,opt,name=refusal,proto3" json:"refusal,omitempty"`
+	RefusalDetail   *codedpb.Detail        `protobuf:"bytes,5000,opt,name=refusal_detail,json=refusalDetail,proto3" json:"refusal_detail,omitempty"`
 	IsIncomplete    bool                   `protobuf:"varint,5,opt,name=is_incomplete,json=isIncomplete,proto3" json:"is_incomplete,omitempty"`
 	HasConversation bool                   `protobuf:"varint,6,opt,name=has_conversation,json=hasConversation,proto3" json:"has_conversation,omitempty"`
 	Earlier         []*EarlierMessages     `protobuf:"bytes,671,rep,name=earlier,proto3" json:"earlier,omitempty"`
@@ -3598,6 +3600,13 @@ func (x *Found) GetRefusal() string {
 		return x.Refusal
 	}
 	return ""
+}
+
+func (x *Found) GetRefusalDetail() *codedpb.Detail {
+	if x != nil {
+		return x.RefusalDetail
+	}
+	return nil
 }
 
 func (x *Found) GetIsIncomplete() bool {
@@ -4346,7 +4355,7 @@ var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x19\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x19\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4650,12 +4659,13 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
 	"unfinished\x18\x88' \x01(\v2\x19.parley.log.v1.UnfinishedR\n" +
 	"unfinished\x12\x13\n" +
-	"\x04gone\x18\x89' \x03(\bR\x04goneJ\x06\b\xc1\a\x10\xc2\a\"\x97\x02\n" +
+	"\x04gone\x18\x89' \x03(\bR\x04goneJ\x06\b\xc1\a\x10\xc2\a\"\xd8\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
 	"\afailure\x18\x03 \x01(\tR\afailure\x12\x18\n" +
-	"\arefusal\x18\x04 \x01(\tR\arefusal\x12#\n" +
+	"\arefusal\x18\x04 \x01(\tR\arefusal\x12?\n" +
+	"\x0erefusal_detail\x18\x88' \x01(\v2\x17.parley.coded.v1.DetailR\rrefusalDetail\x12#\n" +
 	"\ris_incomplete\x18\x05 \x01(\bR\fisIncomplete\x12)\n" +
 	"\x10has_conversation\x18\x06 \x01(\bR\x0fhasConversation\x12;\n" +
 	"\aearlier\x18\x9f\x05 \x03(\v2 .parley.query.v1.EarlierMessagesR\aearlier\"?\n" +
@@ -4834,8 +4844,9 @@ var file_region_querypb_query_proto_goTypes = []any{
 	(*logpb.Placement)(nil),            // 80: parley.log.v1.Placement
 	(*logpb.KeysInUse)(nil),            // 81: parley.log.v1.KeysInUse
 	(*logpb.Unfinished)(nil),           // 82: parley.log.v1.Unfinished
-	(*logpb.Grace)(nil),                // 83: parley.log.v1.Grace
-	(*logpb.RoomSettings)(nil),         // 84: parley.log.v1.RoomSettings
+	(*codedpb.Detail)(nil),             // 83: parley.coded.v1.Detail
+	(*logpb.Grace)(nil),                // 84: parley.log.v1.Grace
+	(*logpb.RoomSettings)(nil),         // 85: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
 	26,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
@@ -4936,28 +4947,29 @@ var file_region_querypb_query_proto_depIdxs = []int32{
 	81,  // 95: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
 	82,  // 96: parley.query.v1.AskReply.unfinished:type_name -> parley.log.v1.Unfinished
 	33,  // 97: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	32,  // 98: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	58,  // 99: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	58,  // 100: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	60,  // 101: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	53,  // 102: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	53,  // 103: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	58,  // 104: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	58,  // 105: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	58,  // 106: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	53,  // 107: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	83,  // 108: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
-	36,  // 109: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	84,  // 110: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	52,  // 111: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	37,  // 112: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	53,  // 113: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
-	58,  // 114: parley.query.v1.GoneQuery.events:type_name -> parley.log.v1.Event
-	115, // [115:115] is the sub-list for method output_type
-	115, // [115:115] is the sub-list for method input_type
-	115, // [115:115] is the sub-list for extension type_name
-	115, // [115:115] is the sub-list for extension extendee
-	0,   // [0:115] is the sub-list for field type_name
+	83,  // 98: parley.query.v1.Found.refusal_detail:type_name -> parley.coded.v1.Detail
+	32,  // 99: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	58,  // 100: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	58,  // 101: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	60,  // 102: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	53,  // 103: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	53,  // 104: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	58,  // 105: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	58,  // 106: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	58,  // 107: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	53,  // 108: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	84,  // 109: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
+	36,  // 110: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	85,  // 111: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	52,  // 112: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	37,  // 113: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	53,  // 114: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
+	58,  // 115: parley.query.v1.GoneQuery.events:type_name -> parley.log.v1.Event
+	116, // [116:116] is the sub-list for method output_type
+	116, // [116:116] is the sub-list for method input_type
+	116, // [116:116] is the sub-list for extension type_name
+	116, // [116:116] is the sub-list for extension extendee
+	0,   // [0:116] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }

@@ -6,6 +6,7 @@ package querypb
 
 import (
 	fmt "fmt"
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
 	protohelpers "github.com/planetscale/vtprotobuf/protohelpers"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
@@ -4028,6 +4029,20 @@ func (m *Found) MarshalToSizedBufferVT(dAtA []byte) (int, error) {
 		i -= len(m.unknownFields)
 		copy(dAtA[i:], m.unknownFields)
 	}
+	if m.RefusalDetail != nil {
+		size, err := m.RefusalDetail.MarshalToSizedBufferVT(dAtA[:i])
+		if err != nil {
+			return 0, err
+		}
+		i -= size
+		i = protohelpers.EncodeVarint(dAtA, i, uint64(size))
+		i--
+		dAtA[i] = 0x2
+		i--
+		dAtA[i] = 0xb8
+		i--
+		dAtA[i] = 0xc2
+	}
 	if len(m.Earlier) > 0 {
 		for iNdEx := len(m.Earlier) - 1; iNdEx >= 0; iNdEx-- {
 			size, err := m.Earlier[iNdEx].MarshalToSizedBufferVT(dAtA[:i])
@@ -6677,6 +6692,10 @@ func (m *Found) SizeVT() (n int) {
 			l = e.SizeVT()
 			n += 2 + l + protohelpers.SizeOfVarint(uint64(l))
 		}
+	}
+	if m.RefusalDetail != nil {
+		l = m.RefusalDetail.SizeVT()
+		n += 3 + l + protohelpers.SizeOfVarint(uint64(l))
 	}
 	n += len(m.unknownFields)
 	return n
@@ -15772,6 +15791,42 @@ func (m *Found) UnmarshalVT(dAtA []byte) error {
 			}
 			m.Earlier = append(m.Earlier, &EarlierMessages{})
 			if err := m.Earlier[len(m.Earlier)-1].UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
+				return err
+			}
+			iNdEx = postIndex
+		case 5000:
+			if wireType != 2 {
+				return fmt.Errorf("proto: wrong wireType = %d for field RefusalDetail", wireType)
+			}
+			var msglen int
+			for shift := uint(0); ; shift += 7 {
+				if shift >= 64 {
+					return protohelpers.ErrIntOverflow
+				}
+				if iNdEx >= l {
+					return io.ErrUnexpectedEOF
+				}
+				b := dAtA[iNdEx]
+				iNdEx++
+				msglen |= int(b&0x7F) << shift
+				if b < 0x80 {
+					break
+				}
+			}
+			if msglen < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			postIndex := iNdEx + msglen
+			if postIndex < 0 {
+				return protohelpers.ErrInvalidLength
+			}
+			if postIndex > l {
+				return io.ErrUnexpectedEOF
+			}
+			if m.RefusalDetail == nil {
+				m.RefusalDetail = &codedpb.Detail{}
+			}
+			if err := m.RefusalDetail.UnmarshalVT(dAtA[iNdEx:postIndex]); err != nil {
 				return err
 			}
 			iNdEx = postIndex

@@ -3,6 +3,7 @@ package querypb
 import (
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -35,9 +36,11 @@ func FromFound(f commitlog.Found) *Found {
 	out := &Found{
 		More:            f.More,
 		Failure:         f.Failure,
-		Refusal:         f.Refusal,
 		IsIncomplete:    f.IsIncomplete,
 		HasConversation: f.HasConversation,
+	}
+	if f.Refusal != nil {
+		out.Refusal, out.RefusalDetail = f.Refusal.Message, f.Refusal.Detail()
 	}
 
 	for _, m := range f.Messages {
@@ -59,9 +62,11 @@ func ToFound(x *Found) (f commitlog.Found, err error) {
 	f = commitlog.Found{
 		More:            x.GetMore(),
 		Failure:         x.GetFailure(),
-		Refusal:         x.GetRefusal(),
 		IsIncomplete:    x.GetIsIncomplete(),
 		HasConversation: x.GetHasConversation(),
+	}
+	if x.GetRefusal() != "" {
+		f.Refusal = coded.Decode(coded.BadRequest, x.GetRefusal(), x.GetRefusalDetail())
 	}
 
 	for _, item := range x.GetMessages() {

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -34,9 +35,9 @@ const (
 // Answer does this region's part in a step of RemoveRegion.
 func (r *Remover) Answer(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
 	if event.CheckRegion(q.GetRegion()) != nil || int(q.GetShard()) >= len(r.own.Shards) || r.own.Remote == nil {
-		return nil, &state.Refusal{Code: state.BadRequest, Message: fmt.Sprintf(
+		return nil, coded.Errorf(coded.BadRequest,
 			"remove region %.70q, shard %d: want a valid region name and a shard below %d",
-			q.GetRegion(), q.GetShard(), len(r.own.Shards))}
+			q.GetRegion(), q.GetShard(), len(r.own.Shards))
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, removalTimeout)
@@ -103,10 +104,7 @@ func (r *Remover) waitAllReplicated(ctx context.Context) error {
 // leaders reconcile with the remaining regions.
 func (r *Remover) recordRemoval(ctx context.Context, name string) error {
 	if name == r.own.Region || r.isRunning(ctx, name) {
-		return &state.Refusal{
-			Code:    state.BadRequest,
-			Message: name + " is not lost: it still responds to " + r.own.Region,
-		}
+		return coded.Errorf(coded.BadRequest, "%s", name+" is not lost: it still responds to "+r.own.Region)
 	}
 
 	if err := r.own.Peers.RecordLoss(ctx, name); err != nil {

@@ -11,11 +11,11 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
@@ -211,12 +211,12 @@ func (a *attempt) wait(ctx context.Context, run func(context.Context) error) err
 	for delays := retry.New(50*time.Millisecond, 2*time.Second); ; {
 		err := run(ctx)
 		var blocked *BlockedError
-		var refusal *state.Refusal
+		var refusal *coded.Error
 		switch {
 		case err == nil, errors.As(err, &blocked),
 			errors.Is(err, shard.ErrUnsupported), errors.Is(err, homes.ErrOutsideZone):
 			return err
-		case errors.As(err, &refusal) && refusal.Code != state.Conflict: // a conflict is with another move
+		case errors.As(err, &refusal) && refusal.Code != coded.Conflict: // a conflict is with another move
 			return err
 		case ctx.Err() == nil:
 			a.note(string(homes.Waiting(err)))

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -31,7 +32,7 @@ var errLastCopy = errors.New("no region with a member has all of its messages")
 func (r *Replicas) Confirm(ctx context.Context, q *querypb.ReplicasRequest) (*querypb.ReplicasReply, error) {
 	if n := len(q.GetConvs()) + len(q.GetWatched()); n > 2*maxConfirmed {
 		message := fmt.Sprintf("convs and watched: %d conversations: want at most %d", n, 2*maxConfirmed)
-		return nil, &state.Refusal{Code: state.BadRequest, Message: message}
+		return nil, coded.Errorf(coded.BadRequest, "%s", message)
 	}
 
 	reply := &querypb.ReplicasReply{}

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -105,7 +106,7 @@ func (r *Rooms) addNewcomers(ctx context.Context, joins *logpb.Joins) error {
 	if err = r.cfg.Zones.CheckJoin(ctx, conv, joins.GetMembers()...); err == nil {
 		_, err = r.cfg.Shards.Of(conv).Execute(ctx, &logpb.Command{JoinDefaultRoom: joins})
 	}
-	if refusal := (*state.Refusal)(nil); !errors.As(err, &refusal) || refusal.Code != state.Forbidden {
+	if coded.CodeOf(err) != coded.Forbidden {
 		return err
 	}
 	if len(joins.GetMembers()) == 1 {

@@ -9,8 +9,8 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // cursor is the end of a page. A position has its room's name, so a pinned room's position must stay in its zone.
@@ -20,14 +20,14 @@ type cursor struct {
 	unpinned []byte // the position of the last room that is not pinned
 }
 
-// parseCursor is the inverse of String. The error is a Refusal.
+// parseCursor is the inverse of String. The error is a refusal.
 func parseCursor(text string) (cursor, error) {
 	first, rest, isPinned := strings.Cut(text, ".")
 	second, zone, _ := strings.Cut(rest, ".")
 	unpinned, err := base64.RawURLEncoding.DecodeString(first)
 	position, positionErr := base64.RawURLEncoding.DecodeString(second)
 	if errors.Join(err, positionErr) != nil || (isPinned && zone == "") {
-		return cursor{}, &state.Refusal{Code: state.BadRequest, Message: "after: want the next of the previous page"}
+		return cursor{}, coded.Errorf(coded.BadRequest, "after: want the next of the previous page")
 	}
 
 	if !isPinned {

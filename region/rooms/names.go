@@ -9,8 +9,8 @@ import (
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -18,12 +18,9 @@ import (
 const nameTimeout = 2 * time.Second
 
 // ErrInvisibleName refuses a room name that has no visible characters.
-var ErrInvisibleName = &state.Refusal{
-	Code:    state.BadRequest,
-	Message: sentence.RoomNameInvisible,
-}
+var ErrInvisibleName = coded.New(coded.BadRequest, sentence.RoomNameInvisible)
 
-// CheckName returns a Refusal if a name is invisible, or if another public room that isn't archived has a name that
+// CheckName returns a refusal if a name is invisible, or if another public room that isn't archived has a name that
 // looks the same. It considers the regions that respond, so two regions that are cut off from each other can still
 // choose the same name.
 func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isPinned bool) error {
@@ -50,10 +47,7 @@ func (r *Rooms) CheckName(ctx context.Context, conv event.Conv, name string, isP
 		return nil
 	}
 
-	return &state.Refusal{
-		Code:    state.Conflict,
-		Message: sentence.RoomNameTaken(page.Rooms[i].GetName()),
-	}
+	return coded.New(coded.Conflict, sentence.RoomNameTaken(page.Rooms[i].GetName()))
 }
 
 // ClaimsName reports whether some changes of a room's settings require its name to be unique.

@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -28,15 +29,15 @@ const (
 )
 
 // errTooMany means that a search needs more than maxReads.
-var errTooMany = errors.New(sentence.SearchTooBroad)
+var errTooMany = coded.New(coded.BadRequest, sentence.SearchTooBroad)
 
 var _ commitlog.Index = (*indexer)(nil)
 
 // Find implements commitlog.Index.
 func (ix *indexer) Find(ctx context.Context, r state.Reader, s commitlog.Search) (found commitlog.Found, err error) {
 	q, err := parse(s.Query)
-	if err != nil {
-		return commitlog.Found{Refusal: err.Error()}, nil
+	if refusal, ok := errors.AsType[*coded.Error](err); ok {
+		return commitlog.Found{Refusal: refusal}, nil
 	}
 	if err := ix.checkDisk(); err != nil {
 		return commitlog.Found{Failure: err.Error()}, nil
@@ -76,7 +77,7 @@ func (ix *indexer) Find(ctx context.Context, r state.Reader, s commitlog.Search)
 		addEarlier(&found, q, s, convs)
 	}
 	if errors.Is(err, errTooMany) {
-		return commitlog.Found{Refusal: err.Error()}, nil
+		return commitlog.Found{Refusal: errTooMany}, nil
 	}
 	if errors.Is(err, errDamaged) {
 		return commitlog.Found{Failure: "the index is corrupt and is being rebuilt"}, nil
@@ -192,7 +193,7 @@ func (h *hit) message(r state.Reader, user string) (*commitlog.FoundMessage, err
 	if err != nil {
 		return nil, err
 	}
-	if err := r.CheckMember(h.conv, user); errors.As(err, new(*state.Refusal)) {
+	if err := r.CheckMember(h.conv, user); errors.As(err, new(*coded.Error)) {
 		return nil, nil
 	} else if err != nil {
 		return nil, err

@@ -113,7 +113,8 @@ func (r storedRoom) search(query string) commitlog.Found {
 	r.waitForIndexes()
 	found, err := r.region.ShardOf(r.conv).Search(r.t.Context(), commitlog.Search{User: "ann", Query: query, Limit: 50})
 	require.NoError(r.t, err)
-	require.Empty(r.t, found.Failure+found.Refusal)
+	require.Empty(r.t, found.Failure)
+	require.Nil(r.t, found.Refusal)
 	return found
 }
 

@@ -1,12 +1,12 @@
 package search
 
 import (
-	"errors"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -107,7 +107,7 @@ func Check(text string) error {
 func parse(text string) (*query, error) {
 	q := &query{}
 	if len(text) > event.MaxQuery {
-		return nil, errors.New(sentence.SearchCharacterLimit(event.MaxQuery))
+		return nil, coded.New(coded.BadRequest, sentence.SearchCharacterLimit(event.MaxQuery))
 	}
 
 	words := 0
@@ -115,7 +115,7 @@ func parse(text string) (*query, error) {
 	for _, part := range partsOf(text) {
 		if part.operator != "" {
 			if invalid := operators[part.operator](q, part.text); invalid != nil {
-				return nil, errors.New(invalid(part.operator + ":" + part.text))
+				return nil, coded.New(coded.BadRequest, invalid(part.operator+":"+part.text))
 			}
 			continue
 		}
@@ -126,7 +126,7 @@ func parse(text string) (*query, error) {
 		}
 		words += len(p)
 		if words > maxWords {
-			return nil, errors.New(sentence.SearchWordLimit(maxWords))
+			return nil, coded.New(coded.BadRequest, sentence.SearchWordLimit(maxWords))
 		}
 		q.phrases = append(q.phrases, p)
 		endsInWord = !part.isQuoted
@@ -152,7 +152,7 @@ func parse(text string) (*query, error) {
 
 	if len(q.phrases) == 0 && len(q.from) == 0 && len(q.in) == 0 && q.since == 0 && q.before == 0 && !q.hasFile &&
 		!q.hasLink {
-		return nil, errors.New(sentence.SearchEmpty)
+		return nil, coded.New(coded.BadRequest, sentence.SearchEmpty)
 	}
 	return q, nil
 }

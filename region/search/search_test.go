@@ -124,7 +124,8 @@ func (w *world) texts(q commitlog.Search) []string {
 	w.t.Helper()
 	found, err := w.region.History.Search(w.t.Context(), q)
 	require.NoError(w.t, err)
-	require.Empty(w.t, found.Failure+found.Refusal)
+	require.Empty(w.t, found.Failure)
+	require.Nil(w.t, found.Refusal)
 	texts := []string{}
 	for _, m := range found.Messages {
 		texts = append(texts, m.Text)

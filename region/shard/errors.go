@@ -8,6 +8,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/internal/util/coded/codedpb"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -17,8 +19,8 @@ import (
 //	ErrUnavailable                         ABORTED, also UNAVAILABLE, CANCELED and DEADLINE_EXCEEDED when received
 //	ErrCompacted                           OUT_OF_RANGE
 //	ErrUnsupported                         UNIMPLEMENTED, which gRPC itself returns for unknown methods
-//	*state.Refusal, code not_found         NOT_FOUND
-//	*state.Refusal, any other code         INVALID_ARGUMENT
+//	*coded.Error, code not_found           NOT_FOUND, with its detail
+//	*coded.Error, any other code           INVALID_ARGUMENT, with its detail
 //
 // Any other error keeps only its text.
 var (
@@ -36,13 +38,10 @@ func ToStatus(err error) error {
 		return nil
 	}
 
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	switch {
-	case errors.As(err, &refusal) && refusal.Code == state.NotFound:
-		return status.Error(codes.NotFound, refusal.Message)
-	case refusal != nil:
-		_, message := refusal.Encode()
-		return status.Error(codes.InvalidArgument, message)
+	case errors.As(err, &refusal):
+		return statusOf(refusal)
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return status.FromContextError(err).Err()
 	case errors.Is(err, ErrCompacted):
@@ -78,10 +77,36 @@ func FromStatus(err error, source string) error {
 	case codes.Unimplemented:
 		return fmt.Errorf("%s%w", source, ErrUnsupported)
 	case codes.NotFound:
-		return &state.Refusal{Code: state.NotFound, Message: s.Message()}
+		return refusalIn(s, coded.NotFound)
 	case codes.InvalidArgument:
-		return state.DecodeRefusal(state.BadRequest, s.Message())
+		return refusalIn(s, coded.BadRequest)
 	default:
 		return errors.New(source + s.Message())
 	}
+}
+
+// statusOf returns the status for a refusal.
+func statusOf(refusal *coded.Error) error {
+	code, message := state.EncodeRefusal(refusal)
+	s := status.New(codes.InvalidArgument, message)
+	if code == coded.NotFound {
+		s = status.New(codes.NotFound, message)
+	}
+
+	detailed, err := s.WithDetails(refusal.Detail())
+	if err != nil { // an argument isn't valid UTF-8
+		return s.Err()
+	}
+	return detailed.Err()
+}
+
+// refusalIn undoes statusOf. The code applies if the status has no detail.
+func refusalIn(s *status.Status, code coded.Code) *coded.Error {
+	var detail *codedpb.Detail
+	for _, d := range s.Details() {
+		if found, ok := d.(*codedpb.Detail); ok {
+			detail = found
+		}
+	}
+	return state.DecodeRefusal(code, s.Message(), detail)
 }

@@ -2,20 +2,19 @@ package shard
 
 import (
 	"context"
-	"errors"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/querypb"
 )
 
 // ErrNameReserved is an ErrUnavailable: a region is registering a built-in account with the name, and may yet fail.
 var ErrNameReserved = fmt.Errorf("%w: the username is being registered", ErrUnavailable)
 
-// RetryIfReserved returns ErrNameReserved for a refusal with the code state.NameReserved, and otherwise err.
+// RetryIfReserved returns ErrNameReserved for a refusal with the code coded.NameReserved, and otherwise err.
 func RetryIfReserved(err error) error {
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NameReserved {
+	if coded.CodeOf(err) == coded.NameReserved {
 		return ErrNameReserved
 	}
 	return err

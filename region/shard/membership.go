@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -53,7 +54,7 @@ var membershipQuery = register(query[*querypb.MembershipQuery, []event.Conv]{
 	read: func(l leader, q *querypb.MembershipQuery) (missing []event.Conv, _ error) {
 		for _, id := range q.GetConvs() {
 			err := l.CheckMember(ToConv(id), q.GetUser())
-			if errors.As(err, new(*state.Refusal)) {
+			if errors.As(err, new(*coded.Error)) {
 				missing = append(missing, ToConv(id))
 			} else if err != nil {
 				return nil, err

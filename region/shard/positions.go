@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/querypb"
@@ -72,7 +73,7 @@ func (s Shard) CheckPosition(ctx context.Context, b *logpb.Bootstrap, x *logpb.P
 	}
 
 	result, err := s.AppendSync(ctx, &logpb.Command{CheckPosition: x})
-	if r := result.Refusal; r != nil && r.Code == state.BacklogFull {
+	if r := result.Refusal; r != nil && r.Code == coded.BacklogFull {
 		return fmt.Errorf("%w: %s", ErrRolledBack, r.Message)
 	}
 	return err

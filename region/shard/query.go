@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -110,7 +111,7 @@ func (s Shard) Answer(ctx context.Context, r *querypb.AskRequest) (*querypb.AskR
 	}
 
 	a, err := q.answer(ctx, s, r)
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
+	if coded.CodeOf(err) == coded.NotFound {
 		return &reply{MembershipChecked: true, NotMember: true}, nil
 	}
 	if busy, ok := errors.AsType[*admission.BusyError](err); ok {

@@ -3,8 +3,8 @@ package shard
 import (
 	"context"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
 )
@@ -32,7 +32,7 @@ func (s Shard) DropReplica(ctx context.Context, drop *logpb.DropReplica) error {
 		switch {
 		case err != nil:
 			return err
-		case result.Refusal != nil && result.Refusal.Code == state.Conflict:
+		case result.Refusal != nil && result.Refusal.Code == coded.Conflict:
 			return nil // or the previous entry has ended the grace period
 		case result.Refusal != nil:
 			return result.Refusal

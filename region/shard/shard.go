@@ -16,7 +16,7 @@ import (
 // ErrUnavailable.
 type Shard struct{ Client }
 
-// Execute appends a command and waits for its result. If the log refuses the command, the error is a *state.Refusal.
+// Execute appends a command and waits for its result. If the log refuses the command, the error is a *coded.Error.
 func (s Shard) Execute(ctx context.Context, command *logpb.Command) (state.Result, error) {
 	result, err := s.AppendSync(ctx, command)
 	if err == nil && result.Refusal != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -153,7 +154,7 @@ func (w *writer) restoreUser(ctx context.Context, name string) error {
 	if err == nil && home == "" {
 		err = w.region.Homes.RegisterLocally(ctx, name)
 	}
-	if errors.Is(err, shard.ErrNameReserved) || errors.As(err, new(*state.Refusal)) {
+	if errors.Is(err, shard.ErrNameReserved) || errors.As(err, new(*coded.Error)) {
 		return badDataError{err}
 	}
 	return err

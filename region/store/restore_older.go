@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -73,7 +74,7 @@ func (w *writer) restoreReturn(ctx context.Context, conv event.Conv, heads event
 	}
 
 	err = history.WriteBackfill(ctx, w.shard, view, page)
-	if errors.As(err, new(*state.Refusal)) {
+	if errors.As(err, new(*coded.Error)) {
 		return badDataError{err}
 	}
 	return err

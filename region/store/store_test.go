@@ -16,10 +16,10 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/search"
@@ -243,7 +243,7 @@ func TestLogContinuesWithoutTheDatabase(t *testing.T) {
 	}})
 	require.NoError(t, err)
 	require.NotNil(t, r.Refusal)
-	require.Equal(t, state.BacklogFull, r.Refusal.Code)
+	require.Equal(t, coded.BacklogFull, r.Refusal.Code)
 	require.NoError(t, server.Start(t.Context()))
 	us.written(st)
 	us.holds(url, room)

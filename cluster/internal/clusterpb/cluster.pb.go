@@ -9,6 +9,7 @@
 package clusterpb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
 	querypb "github.com/parley-chat/parley/region/querypb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
@@ -237,6 +238,7 @@ type Refusal struct {
 	Have                []*logpb.Pos           `protobuf:"bytes,4,rep,name=have,proto3" json:"have,omitempty"`
 	Want                []*logpb.Pos           `protobuf:"bytes,5,rep,name=want,proto3" json:"want,omitempty"`
 	UnknownConversation bool                   `protobuf:"varint,6,opt,name=unknown_conversation,json=unknownConversation,proto3" json:"unknown_conversation,omitempty"`
+	Detail              *codedpb.Detail        `protobuf:"bytes,7,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -311,6 +313,13 @@ func (x *Refusal) GetUnknownConversation() bool {
 		return x.UnknownConversation
 	}
 	return false
+}
+
+func (x *Refusal) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
 }
 
 type FeedRequest struct {
@@ -1713,7 +1722,7 @@ var File_cluster_internal_clusterpb_cluster_proto protoreflect.FileDescriptor
 
 const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\n" +
-	"(cluster/internal/clusterpb/cluster.proto\x12\x11parley.cluster.v1\x1a region/commitlog/logpb/log.proto\x1a&region/commitlog/logpb/placement.proto\x1a\x1aregion/querypb/query.proto\"\x9a\x01\n" +
+	"(cluster/internal/clusterpb/cluster.proto\x12\x11parley.cluster.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a region/commitlog/logpb/log.proto\x1a&region/commitlog/logpb/placement.proto\x1a\x1aregion/querypb/query.proto\"\x9a\x01\n" +
 	"\rAppendRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x122\n" +
 	"\bcommands\x18\x02 \x03(\v2\x16.parley.log.v1.CommandR\bcommands\x12?\n" +
@@ -1730,14 +1739,15 @@ const file_cluster_internal_clusterpb_cluster_proto_rawDesc = "" +
 	"\x01n\x18\x05 \x01(\rR\x01n\x12\x10\n" +
 	"\x03dup\x18\x06 \x01(\bR\x03dup\x12\x12\n" +
 	"\x04home\x18\a \x01(\tR\x04home\x12\x1a\n" +
-	"\bprogress\x18\b \x01(\x04R\bprogress\"\xce\x01\n" +
+	"\bprogress\x18\b \x01(\x04R\bprogress\"\xff\x01\n" +
 	"\aRefusal\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
 	"\amessage\x18\x02 \x01(\tR\amessage\x12\x12\n" +
 	"\x04conv\x18\x03 \x01(\fR\x04conv\x12&\n" +
 	"\x04have\x18\x04 \x03(\v2\x12.parley.log.v1.PosR\x04have\x12&\n" +
 	"\x04want\x18\x05 \x03(\v2\x12.parley.log.v1.PosR\x04want\x121\n" +
-	"\x14unknown_conversation\x18\x06 \x01(\bR\x13unknownConversation\"\x88\x02\n" +
+	"\x14unknown_conversation\x18\x06 \x01(\bR\x13unknownConversation\x12/\n" +
+	"\x06detail\x18\a \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\"\x88\x02\n" +
 	"\vFeedRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x14\n" +
 	"\x05after\x18\x02 \x01(\x04R\x05after\x12\x16\n" +
@@ -1899,12 +1909,13 @@ var file_cluster_internal_clusterpb_cluster_proto_goTypes = []any{
 	(*logpb.Command)(nil),          // 27: parley.log.v1.Command
 	(*logpb.ReplicationBatch)(nil), // 28: parley.log.v1.ReplicationBatch
 	(*logpb.Pos)(nil),              // 29: parley.log.v1.Pos
-	(*logpb.Row)(nil),              // 30: parley.log.v1.Row
-	(*logpb.Event)(nil),            // 31: parley.log.v1.Event
-	(*querypb.View)(nil),           // 32: parley.query.v1.View
-	(*logpb.Placement)(nil),        // 33: parley.log.v1.Placement
-	(*querypb.AskRequest)(nil),     // 34: parley.query.v1.AskRequest
-	(*querypb.AskReply)(nil),       // 35: parley.query.v1.AskReply
+	(*codedpb.Detail)(nil),         // 30: parley.coded.v1.Detail
+	(*logpb.Row)(nil),              // 31: parley.log.v1.Row
+	(*logpb.Event)(nil),            // 32: parley.log.v1.Event
+	(*querypb.View)(nil),           // 33: parley.query.v1.View
+	(*logpb.Placement)(nil),        // 34: parley.log.v1.Placement
+	(*querypb.AskRequest)(nil),     // 35: parley.query.v1.AskRequest
+	(*querypb.AskReply)(nil),       // 36: parley.query.v1.AskReply
 }
 var file_cluster_internal_clusterpb_cluster_proto_depIdxs = []int32{
 	27, // 0: parley.cluster.v1.AppendRequest.commands:type_name -> parley.log.v1.Command
@@ -1913,45 +1924,46 @@ var file_cluster_internal_clusterpb_cluster_proto_depIdxs = []int32{
 	3,  // 3: parley.cluster.v1.Result.refusal:type_name -> parley.cluster.v1.Refusal
 	29, // 4: parley.cluster.v1.Refusal.have:type_name -> parley.log.v1.Pos
 	29, // 5: parley.cluster.v1.Refusal.want:type_name -> parley.log.v1.Pos
-	5,  // 6: parley.cluster.v1.FeedRequest.subscribe:type_name -> parley.cluster.v1.Subscription
-	5,  // 7: parley.cluster.v1.FeedRequest.unsubscribe:type_name -> parley.cluster.v1.Subscription
-	9,  // 8: parley.cluster.v1.Batch.rows:type_name -> parley.cluster.v1.Row
-	10, // 9: parley.cluster.v1.Batch.attached:type_name -> parley.cluster.v1.Attached
-	6,  // 10: parley.cluster.v1.AttachReply.batches:type_name -> parley.cluster.v1.Batch
-	30, // 11: parley.cluster.v1.Row.row:type_name -> parley.log.v1.Row
-	31, // 12: parley.cluster.v1.Row.event:type_name -> parley.log.v1.Event
-	32, // 13: parley.cluster.v1.Attached.conversations:type_name -> parley.query.v1.View
-	17, // 14: parley.cluster.v1.VotersReply.voters:type_name -> parley.cluster.v1.Voter
-	33, // 15: parley.cluster.v1.TableReply.table:type_name -> parley.log.v1.Placement
-	0,  // 16: parley.cluster.v1.Node.Append:input_type -> parley.cluster.v1.AppendRequest
-	4,  // 17: parley.cluster.v1.Node.Feed:input_type -> parley.cluster.v1.FeedRequest
-	7,  // 18: parley.cluster.v1.Node.Attach:input_type -> parley.cluster.v1.AttachRequest
-	34, // 19: parley.cluster.v1.Node.Ask:input_type -> parley.query.v1.AskRequest
-	11, // 20: parley.cluster.v1.Node.Found:input_type -> parley.cluster.v1.FoundRequest
-	13, // 21: parley.cluster.v1.Node.Admit:input_type -> parley.cluster.v1.AdmitRequest
-	15, // 22: parley.cluster.v1.Node.Voters:input_type -> parley.cluster.v1.VotersRequest
-	18, // 23: parley.cluster.v1.Node.Copy:input_type -> parley.cluster.v1.CopyRequest
-	20, // 24: parley.cluster.v1.Node.Time:input_type -> parley.cluster.v1.TimeRequest
-	22, // 25: parley.cluster.v1.Node.Table:input_type -> parley.cluster.v1.TableRequest
-	24, // 26: parley.cluster.v1.Node.Step:input_type -> parley.cluster.v1.StepRequest
-	25, // 27: parley.cluster.v1.Node.Progress:input_type -> parley.cluster.v1.ProgressRequest
-	1,  // 28: parley.cluster.v1.Node.Append:output_type -> parley.cluster.v1.AppendReply
-	6,  // 29: parley.cluster.v1.Node.Feed:output_type -> parley.cluster.v1.Batch
-	8,  // 30: parley.cluster.v1.Node.Attach:output_type -> parley.cluster.v1.AttachReply
-	35, // 31: parley.cluster.v1.Node.Ask:output_type -> parley.query.v1.AskReply
-	12, // 32: parley.cluster.v1.Node.Found:output_type -> parley.cluster.v1.FoundReply
-	14, // 33: parley.cluster.v1.Node.Admit:output_type -> parley.cluster.v1.AdmitReply
-	16, // 34: parley.cluster.v1.Node.Voters:output_type -> parley.cluster.v1.VotersReply
-	19, // 35: parley.cluster.v1.Node.Copy:output_type -> parley.cluster.v1.CopyReply
-	21, // 36: parley.cluster.v1.Node.Time:output_type -> parley.cluster.v1.TimeReply
-	23, // 37: parley.cluster.v1.Node.Table:output_type -> parley.cluster.v1.TableReply
-	16, // 38: parley.cluster.v1.Node.Step:output_type -> parley.cluster.v1.VotersReply
-	26, // 39: parley.cluster.v1.Node.Progress:output_type -> parley.cluster.v1.ProgressReply
-	28, // [28:40] is the sub-list for method output_type
-	16, // [16:28] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	30, // 6: parley.cluster.v1.Refusal.detail:type_name -> parley.coded.v1.Detail
+	5,  // 7: parley.cluster.v1.FeedRequest.subscribe:type_name -> parley.cluster.v1.Subscription
+	5,  // 8: parley.cluster.v1.FeedRequest.unsubscribe:type_name -> parley.cluster.v1.Subscription
+	9,  // 9: parley.cluster.v1.Batch.rows:type_name -> parley.cluster.v1.Row
+	10, // 10: parley.cluster.v1.Batch.attached:type_name -> parley.cluster.v1.Attached
+	6,  // 11: parley.cluster.v1.AttachReply.batches:type_name -> parley.cluster.v1.Batch
+	31, // 12: parley.cluster.v1.Row.row:type_name -> parley.log.v1.Row
+	32, // 13: parley.cluster.v1.Row.event:type_name -> parley.log.v1.Event
+	33, // 14: parley.cluster.v1.Attached.conversations:type_name -> parley.query.v1.View
+	17, // 15: parley.cluster.v1.VotersReply.voters:type_name -> parley.cluster.v1.Voter
+	34, // 16: parley.cluster.v1.TableReply.table:type_name -> parley.log.v1.Placement
+	0,  // 17: parley.cluster.v1.Node.Append:input_type -> parley.cluster.v1.AppendRequest
+	4,  // 18: parley.cluster.v1.Node.Feed:input_type -> parley.cluster.v1.FeedRequest
+	7,  // 19: parley.cluster.v1.Node.Attach:input_type -> parley.cluster.v1.AttachRequest
+	35, // 20: parley.cluster.v1.Node.Ask:input_type -> parley.query.v1.AskRequest
+	11, // 21: parley.cluster.v1.Node.Found:input_type -> parley.cluster.v1.FoundRequest
+	13, // 22: parley.cluster.v1.Node.Admit:input_type -> parley.cluster.v1.AdmitRequest
+	15, // 23: parley.cluster.v1.Node.Voters:input_type -> parley.cluster.v1.VotersRequest
+	18, // 24: parley.cluster.v1.Node.Copy:input_type -> parley.cluster.v1.CopyRequest
+	20, // 25: parley.cluster.v1.Node.Time:input_type -> parley.cluster.v1.TimeRequest
+	22, // 26: parley.cluster.v1.Node.Table:input_type -> parley.cluster.v1.TableRequest
+	24, // 27: parley.cluster.v1.Node.Step:input_type -> parley.cluster.v1.StepRequest
+	25, // 28: parley.cluster.v1.Node.Progress:input_type -> parley.cluster.v1.ProgressRequest
+	1,  // 29: parley.cluster.v1.Node.Append:output_type -> parley.cluster.v1.AppendReply
+	6,  // 30: parley.cluster.v1.Node.Feed:output_type -> parley.cluster.v1.Batch
+	8,  // 31: parley.cluster.v1.Node.Attach:output_type -> parley.cluster.v1.AttachReply
+	36, // 32: parley.cluster.v1.Node.Ask:output_type -> parley.query.v1.AskReply
+	12, // 33: parley.cluster.v1.Node.Found:output_type -> parley.cluster.v1.FoundReply
+	14, // 34: parley.cluster.v1.Node.Admit:output_type -> parley.cluster.v1.AdmitReply
+	16, // 35: parley.cluster.v1.Node.Voters:output_type -> parley.cluster.v1.VotersReply
+	19, // 36: parley.cluster.v1.Node.Copy:output_type -> parley.cluster.v1.CopyReply
+	21, // 37: parley.cluster.v1.Node.Time:output_type -> parley.cluster.v1.TimeReply
+	23, // 38: parley.cluster.v1.Node.Table:output_type -> parley.cluster.v1.TableReply
+	16, // 39: parley.cluster.v1.Node.Step:output_type -> parley.cluster.v1.VotersReply
+	26, // 40: parley.cluster.v1.Node.Progress:output_type -> parley.cluster.v1.ProgressReply
+	29, // [29:41] is the sub-list for method output_type
+	17, // [17:29] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_cluster_internal_clusterpb_cluster_proto_init() }

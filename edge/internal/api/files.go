@@ -13,8 +13,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
@@ -34,25 +36,21 @@ type Files struct {
 
 // refusalOf returns the error for a request that needs files.
 func refusalOf(err error) *wire.Error {
+	var refused *coded.Error
 	switch {
 	case errors.Is(err, files.ErrUnused):
-		return &wire.Error{Code: wire.CodeNotFound, Message: sentence.FileGone}
+		return errorframe.New(coded.NotFound, sentence.FileGone)
 	case errors.Is(err, files.ErrNotFound):
 		return &wire.Error{
 			Code:    wire.CodeNotFound,
 			Message: "file: not found, or its URL is no longer valid: request a new URL",
 		}
-	case errors.Is(err, files.ErrRefused):
-		return &wire.Error{
-			Code:    wire.CodeBadRequest,
-			Message: strings.TrimPrefix(err.Error(), files.ErrRefused.Error()+": "),
-		}
+	case errors.Is(err, files.ErrRefused) && errors.As(err, &refused):
+		return errorframe.Of(refused)
 	case errors.Is(err, keyring.ErrMissingKey), errors.Is(err, keyring.ErrCorrupt):
-		return &wire.Error{
-			Code:    wire.CodeUnavailable,
-			Message: sentence.FileUnreadable,
-			RetryMS: fileRetryMS,
-		}
+		e := errorframe.New(coded.Unavailable, sentence.FileUnreadable)
+		e.RetryMS = fileRetryMS
+		return e
 	case errors.Is(err, shard.ErrUnavailable):
 		return &wire.Error{
 			Code:    wire.CodeUnavailable,

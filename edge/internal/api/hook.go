@@ -8,16 +8,18 @@ import (
 	"net/http"
 	"net/url"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // serveHook posts a message in Slack's format to a room. The path has the token of a bot.
 func (h *handler) serveHook(w http.ResponseWriter, r *http.Request) {
 	if conv, err := event.ParseConv(r.PathValue("conv")); err == nil && conv.IsEncrypted() {
-		writeError(w, &wire.Error{Code: wire.CodeForbidden, Message: sentence.WebhookInEncryptedRoom})
+		writeError(w, errorframe.New(coded.Forbidden, sentence.WebhookInEncryptedRoom))
 		return
 	}
 

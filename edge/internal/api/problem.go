@@ -8,7 +8,6 @@ import (
 	"strconv"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/text/sentence"
 )
 
 // problem is an error as in RFC 9457. Its type is always about:blank.
@@ -59,11 +58,6 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 		header.Set("Retry-After", strconv.FormatInt((e.RetryMS+999)/1000, 10))
 	}
 
-	textID, textArgs := e.TextID, e.TextArgs.Values()
-	if textID == "" { // it isn't from a frame
-		textID, textArgs = sentence.Identify(e.Message)
-	}
-
 	body, _ := json.Marshal(problem{ // only plain fields
 		Title:    http.StatusText(status),
 		Status:   status,
@@ -72,8 +66,8 @@ func writeProblem(w http.ResponseWriter, status int, field string, e *wire.Error
 		Field:    field,
 		RetryMS:  e.RetryMS,
 		Reason:   e.Reason,
-		TextID:   textID,
-		TextArgs: textArgs,
+		TextID:   e.TextID,
+		TextArgs: e.TextArgs.Values(),
 	})
 	write(w, "application/problem+json", status, body)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/tus/tusd/v2/pkg/memorylocker"
 	xslog "golang.org/x/exp/slog"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
@@ -116,9 +117,11 @@ func (h *handler) serveUpload(w http.ResponseWriter, r *http.Request) {
 
 	if r.Method == http.MethodPatch || r.Method == http.MethodPost {
 		by, _ := r.Context().Value(uploaderKey{}).(uploader)
-		end, err := h.files.BeginUpload(r.Context(), by.user)
-		if err != nil {
-			writeError(w, &wire.Error{Code: wire.CodeRateLimited, Message: err.Error(), RetryMS: 1000})
+		end, refused := h.files.BeginUpload(r.Context(), by.user)
+		if refused != nil {
+			e := errorframe.Of(refused)
+			e.RetryMS = 1000
+			writeError(w, e)
 			return
 		}
 		defer end()

@@ -4,9 +4,12 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -178,13 +181,14 @@ func addGroup(c *wire.Conversation) {
 
 // announceEndLocked tells a client that a room is gone, as if it had resumed with the room's cursor. No event of the
 // room follows, unless it is announced again.
-func (s *Subscriber) announceEndLocked(id event.Conv, reason string) {
+func (s *Subscriber) announceEndLocked(id event.Conv, reason sentence.Text) {
 	delete(s.positions, id)
 	if !s.hasAnswered[id.Shard(len(s.hasAnswered))] || !s.Scope.CanRead() || !s.Scope.HasConv(id) {
 		return
 	}
 
-	frame := &wire.Error{Conv: id, Code: wire.CodeNotFound, Message: reason}
+	frame := errorframe.New(coded.NotFound, reason)
+	frame.Conv = id
 	if s.welcomed {
 		s.queue.Send(frame)
 	} else {

@@ -4,8 +4,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -78,11 +80,9 @@ func (j *Join) expire() {
 	}
 
 	j.removeLocked()
-	s.queue.Send(&wire.Error{
-		Re:      j.id,
-		Code:    wire.CodeUnavailable,
-		Message: sentence.ConversationNotArrived,
-	})
+	e := errorframe.New(coded.Unavailable, sentence.ConversationNotArrived)
+	e.Re = j.id
+	s.queue.Send(e)
 }
 
 // isAnsweredBy reports whether the announcement of an event, or of a snapshot if cause is nil, can be the response.

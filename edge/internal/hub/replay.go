@@ -9,10 +9,10 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
@@ -234,8 +234,8 @@ func (s *Subscriber) readMissed(id event.Conv, q history.Query) (history.Page, e
 
 // replayFailedLocked handles an error of a read.
 func (s *Subscriber) replayFailedLocked(id event.Conv, p *replayPosition, err error) {
-	var refusal *state.Refusal
-	if errors.As(err, &refusal) && refusal.Code == state.NotFound {
+	var refusal *coded.Error
+	if errors.As(err, &refusal) && refusal.Code == coded.NotFound {
 		p.isRemoved = p.stopAt == nil // otherwise the hub has processed the removal meanwhile
 		return
 	}

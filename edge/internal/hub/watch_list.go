@@ -3,7 +3,6 @@ package hub
 import (
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -14,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -76,10 +76,8 @@ func (w *WatchList) Begin(users []string) (*PendingWatch, error) {
 	w.hub.mu.Unlock()
 	count += w.presence.CountWatchedWith(users)
 	if count > maxWatched {
-		return nil, &state.Refusal{
-			Code:    wire.CodeTooLarge,
-			Message: fmt.Sprintf("users: would watch %d, want at most %d: unwatch some first", count, maxWatched),
-		}
+		return nil, coded.Errorf(coded.TooLarge, "users: would watch %d, want at most %d: unwatch some first",
+			count, maxWatched)
 	}
 
 	return &PendingWatch{list: w, users: users, hidden: w.hide(users)}, nil

@@ -4,15 +4,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"mime"
 	"net/http"
 	"net/netip"
 	"strings"
 
 	"github.com/parley-chat/parley/edge/auth"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/transport"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -39,7 +38,7 @@ type call struct {
 // decode reads the JSON object in the body. Requiring its content type keeps the forms of other sites out.
 func (c *call) decode(body any) error {
 	if kind, _, _ := mime.ParseMediaType(c.r.Header.Get("Content-Type")); kind != "application/json" {
-		return refuse(wire.CodeBadRequest, "", "Content-Type: want application/json")
+		return coded.Errorf(coded.BadRequest, "Content-Type: want application/json")
 	}
 
 	err := json.NewDecoder(http.MaxBytesReader(c.w, c.r.Body, maxBody)).Decode(body)
@@ -48,12 +47,12 @@ func (c *call) decode(body any) error {
 	case err == nil:
 		return nil
 	case errors.As(err, new(*http.MaxBytesError)):
-		return refuse(wire.CodeTooLarge, "", fmt.Sprintf("body: want at most %d bytes", maxBody))
+		return coded.Errorf(coded.TooLarge, "body: want at most %d bytes", maxBody)
 	case errors.As(err, &wrongType) && wrongType.Field != "":
 		field := strings.ToLower(wrongType.Field[strings.LastIndex(wrongType.Field, ".")+1:]) // without embedded types
-		return refuse(wire.CodeBadRequest, "", fmt.Sprintf("%s: want a %s", field, wrongType.Type))
+		return coded.Errorf(coded.BadRequest, "%s: want a %s", field, wrongType.Type)
 	}
-	return refuse(wire.CodeBadRequest, "", "body: want a JSON object")
+	return coded.Errorf(coded.BadRequest, "body: want a JSON object")
 }
 
 // address returns the client's IP address.

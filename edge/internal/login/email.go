@@ -2,7 +2,6 @@ package login
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/mail"
@@ -11,8 +10,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/notify"
 )
 
@@ -55,7 +54,8 @@ func (h *Handler) changeEmail(c *call) (any, error) {
 		return nil, err
 	}
 	if body.Email == nil {
-		return nil, refuse(wire.CodeBadRequest, "email", `email: missing: want an address, or "" to remove it`)
+		return nil, refuse(coded.BadRequest, "email",
+			sentence.Plain(`email: missing: want an address, or "" to remove it`))
 	}
 
 	address := strings.TrimSpace(*body.Email)
@@ -68,7 +68,7 @@ func (h *Handler) changeEmail(c *call) (any, error) {
 	}
 
 	if a, err := mail.ParseAddress(address); err != nil || a.Address != address || len(address) > wire.MaxEmail {
-		return nil, refuse(wire.CodeBadRequest, "email", sentence.AccountEmailInvalid)
+		return nil, refuse(coded.BadRequest, "email", sentence.AccountEmailInvalid)
 	}
 
 	c.status = http.StatusAccepted
@@ -86,8 +86,8 @@ func (h *Handler) mailConfirmation(c *call, address string) error {
 		text = fmt.Sprintf(confirmText, user, h.linkURL(h.region.Name(), emailLink, link.Secret))
 		return "Confirm your email address for Parley", text, err
 	})
-	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.Conflict {
-		return refuse(wire.CodeRateLimited, "email", sentence.AccountEmailLimit)
+	if coded.CodeOf(err) == coded.Conflict {
+		return refuse(coded.RateLimited, "email", sentence.AccountEmailLimit)
 	}
 	return err
 }

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -43,7 +43,7 @@ func (h *Handler) limited(serve action) action {
 func (h *Handler) builtIn(serve action) action {
 	return enabled(func(c *call) (_ any, err error) {
 		if !accounts.IsDeviceID(c.identity.TokenID) {
-			return nil, refuse(wire.CodeForbidden, "", sentence.AccountManagedByProvider)
+			return nil, coded.New(coded.Forbidden, sentence.AccountManagedByProvider)
 		}
 		if c.login, err = h.region.Logins.Latest(c.ctx, c.identity.User); err != nil {
 			return nil, err

@@ -12,9 +12,11 @@ import (
 
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/api"
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/notify"
 )
@@ -148,7 +150,7 @@ func (h *Handler) route(pattern string, p policy.Policy, serve action) api.Route
 		var body any
 		err := new(http.CrossOriginProtection).Check(r)
 		if err != nil {
-			err = refuse(wire.CodeForbidden, "", "Origin: want the origin of this server")
+			err = coded.Errorf(coded.Forbidden, "Origin: want the origin of this server")
 		} else {
 			body, err = serve(c)
 		}
@@ -161,9 +163,8 @@ func (h *Handler) route(pattern string, p policy.Policy, serve action) api.Route
 func (h *Handler) respond(c *call, body any, err error) (result string) {
 	if err != nil {
 		r := h.refusalFor(c, err)
-		e := &wire.Error{Code: r.code, Message: r.message, RetryMS: r.retry.Milliseconds(), Reason: r.reason}
-		api.WriteFieldError(c.w, r.field, e)
-		return r.code
+		api.WriteFieldError(c.w, r.Field, errorframe.Of(r))
+		return string(r.Code)
 	}
 
 	header := c.w.Header()

@@ -14,8 +14,8 @@ import (
 	"golang.org/x/crypto/argon2"
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/share"
 )
@@ -45,12 +45,7 @@ const (
 )
 
 // errBusy refuses a request before it has had any effect. Its reason tells clients that they can repeat it.
-var errBusy = &refusal{
-	code:    wire.CodeUnavailable,
-	reason:  "busy",
-	message: sentence.ServerBusy,
-	retry:   maxWait,
-}
+var errBusy = &coded.Error{Code: coded.Unavailable, Text: sentence.ServerBusy, Reason: "busy", RetryAfter: maxWait}
 
 // hashPool bounds the CPU time and memory that passwords take. Addresses take turns, so a flood from one address delays
 // the others by only one hash.

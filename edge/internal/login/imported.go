@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -18,7 +18,7 @@ To claim your account and choose a password or passkey, open this link within 14
 The link works once. Don't share it, because whoever opens it can read your messages.
 `
 
-var errUnclaimed = refuse(wire.CodeConflict, "user", sentence.UsernameImported)
+var errUnclaimed = refuse(coded.Conflict, "user", sentence.UsernameImported)
 
 // MailClaimLink e-mails a claim link to the address of an imported account. It requires a mail server.
 func (h *Handler) MailClaimLink(ctx context.Context, l *accounts.Login) error {

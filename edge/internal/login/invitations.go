@@ -2,19 +2,18 @@ package login
 
 import (
 	"context"
-	"errors"
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/request"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
-var errInvitationEnded = refuse(wire.CodeNotFound, "link", sentence.InviteExpired)
+var errInvitationEnded = refuse(coded.NotFound, "link", sentence.InviteExpired)
 
 // invitation is an invitation to a room that has uses left.
 type invitation struct {
@@ -82,7 +81,7 @@ func (h *Handler) previewInvitation(c *call, token string) (*preview, error) {
 	case room.Settings.IsDeleted() || room.Settings.IsHidden() || !room.NeedsReplica:
 		return nil, errInvitationEnded
 	case room.Settings.IsArchived():
-		return nil, refuse(wire.CodeNotFound, "link", sentence.InviteRoomArchived)
+		return nil, refuse(coded.NotFound, "link", sentence.InviteRoomArchived)
 	}
 
 	p := &preview{Kind: joinLink, Room: room.Name, Inviter: in.inviter, Newcomers: &in.admitsNewcomers}
@@ -100,7 +99,7 @@ func (h *Handler) join(ctx context.Context, in *invitation, step logpb.Invitatio
 		Joins:      logpb.FromMembers([]event.Member{{User: user, Home: home, Role: event.RoleMember}})[0],
 		Step:       step,
 	})
-	if refused := (*state.Refusal)(nil); errors.As(err, &refused) && refused.Code == state.NotFound {
+	if coded.CodeOf(err) == coded.NotFound {
 		return errInvitationEnded
 	}
 	return err

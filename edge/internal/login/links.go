@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/internal/request"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -21,7 +21,7 @@ const (
 	emailLink = "email"
 )
 
-var errBadLink = refuse(wire.CodeNotFound, "link", sentence.LinkInvalid)
+var errBadLink = refuse(coded.NotFound, "link", sentence.LinkInvalid)
 
 func parseLink(link string) (kind, secret string) {
 	kind, secret, _ = strings.Cut(request.TrimLink(link), "=")

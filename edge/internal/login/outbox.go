@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/accounts"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/notify"
 )
 
@@ -80,7 +80,7 @@ func (o *outbox) attempt(ctx context.Context, e *envelope) {
 	err := o.send(ctx, e)
 	e.attempts++
 
-	switch refused := (*state.Refusal)(nil); {
+	switch refused := (*coded.Error)(nil); {
 	case err == nil:
 	case errors.As(err, &refused), errors.Is(err, accounts.ErrNoAccount), errors.Is(err, accounts.ErrNotFound):
 		o.log.Info("account email not sent", "err", err)

@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"net/http"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -84,7 +84,7 @@ func (h *Handler) renamePasskey(c *call) (any, error) {
 
 	name := label(body.Name)
 	if name == "" {
-		return nil, refuse(wire.CodeBadRequest, "name", sentence.PasskeyNameMissing)
+		return nil, refuse(coded.BadRequest, "name", sentence.PasskeyNameMissing)
 	}
 	return nil, h.region.Logins.RenamePasskey(c.ctx, c.login, passkeyID(c), name)
 }

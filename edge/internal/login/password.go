@@ -6,8 +6,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/api"
 	"github.com/parley-chat/parley/edge/signin"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -73,7 +73,7 @@ func (h *Handler) hashOtherPassword(c *call, password string) (string, error) {
 		return "", err
 	}
 	if isCurrent {
-		return "", refuse(wire.CodeBadRequest, "password", sentence.PasswordUnchanged)
+		return "", refuse(coded.BadRequest, "password", sentence.PasswordUnchanged)
 	}
 	return h.hashNewPassword(c, c.login.User, password)
 }

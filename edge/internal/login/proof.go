@@ -5,8 +5,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -17,7 +17,7 @@ const (
 	proofLife   = 10 * time.Minute
 )
 
-var errNoProof = refuse(wire.CodeForbidden, "proof", sentence.ProofNeeded)
+var errNoProof = refuse(coded.Forbidden, "proof", sentence.ProofNeeded)
 
 func proofPurpose(c *call) string { return "proof of " + c.identity.User + " on " + c.identity.TokenID }
 
@@ -48,14 +48,14 @@ func (h *Handler) checkCredential(c *call, x credential) (*accounts.Passkey, err
 	if !x.hasPasskey() {
 		_, err := h.checkPassword(c, "proofs of "+c.login.User, x.Password, c.login)
 		if errors.Is(err, errWrongPassword) {
-			return nil, refuse(wire.CodeForbidden, "password", sentence.PasswordIncorrect)
+			return nil, refuse(coded.Forbidden, "password", sentence.PasswordIncorrect)
 		}
 		return nil, err
 	}
 
 	owner, used, err := h.verifyPasskey(c, x.Passkey)
-	if r := (*refusal)(nil); errors.As(err, &r) && r.code == wire.CodeUnauthenticated {
-		return nil, refuse(wire.CodeForbidden, "passkey", r.message)
+	if r, ok := errors.AsType[*coded.Error](err); ok && r.Code == coded.Unauthenticated {
+		return nil, refuse(coded.Forbidden, "passkey", r.Text)
 	}
 	if err != nil {
 		return nil, err
@@ -63,7 +63,7 @@ func (h *Handler) checkCredential(c *call, x credential) (*accounts.Passkey, err
 
 	passkey := c.login.FindPasskey(used.ID) // the latest record: this region's copy may have a removed passkey
 	if owner.User != c.login.User || passkey == nil {
-		return nil, refuse(wire.CodeForbidden, "passkey", sentence.PasskeyNotYours)
+		return nil, refuse(coded.Forbidden, "passkey", sentence.PasskeyNotYours)
 	}
 	return passkey, nil
 }

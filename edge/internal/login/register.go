@@ -6,8 +6,8 @@ import (
 	"errors"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/shard"
@@ -59,7 +59,7 @@ func (h *Handler) register(c *call) (any, error) {
 	s, err := h.startSession(c, l, nil, body.sessionOptions)
 	if err != nil {
 		h.log.Info("cannot sign in a user", "user", l.User, "err", err)
-		return nil, refuse(wire.CodeUnavailable, "", sentence.AccountCreated)
+		return nil, coded.New(coded.Unavailable, sentence.AccountCreated)
 	}
 
 	s.Conv = conv
@@ -77,14 +77,12 @@ func (h *Handler) explainClaim(ctx context.Context, name string, err error) erro
 		}
 	}
 	if errors.Is(err, shard.ErrNameReserved) {
-		return refuse(wire.CodeConflict, "user", sentence.UsernameContested)
+		return refuse(coded.Conflict, "user", sentence.UsernameContested)
 	}
 	if errors.Is(err, shard.ErrUnavailable) || errors.Is(err, context.DeadlineExceeded) {
 		h.log.Warn("cannot register an account", "user", name, "err", err)
-		return &refusal{
-			code:    wire.CodeUnavailable,
-			message: sentence.UsernameNotReserved,
-			retry:   errTryAgain.retry,
+		return &coded.Error{
+			Code: coded.Unavailable, Text: sentence.UsernameNotReserved, RetryAfter: errTryAgain.RetryAfter,
 		}
 	}
 	return err
@@ -94,7 +92,7 @@ func (h *Handler) explainClaim(ctx context.Context, name string, err error) erro
 func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, in *invitation, err error) {
 	switch kind, secret := parseLink(link); {
 	case link == "" && !c.cfg.SignUp:
-		return r, nil, refuse(wire.CodeForbidden, "", sentence.AccountNeedsInvite)
+		return r, nil, coded.New(coded.Forbidden, sentence.AccountNeedsInvite)
 	case link == "":
 		c.isCharged = true
 		return r, nil, nil
@@ -106,7 +104,7 @@ func (h *Handler) admitNewcomer(c *call, link string) (r accounts.Registration, 
 			return r, nil, err
 		}
 		if !in.admitsNewcomers {
-			return r, nil, refuse(wire.CodeForbidden, "link", sentence.InviteNeedsAccount)
+			return r, nil, refuse(coded.Forbidden, "link", sentence.InviteNeedsAccount)
 		}
 
 		c.isCharged = c.cfg.SignUp // anyone can then get an invitation
@@ -127,7 +125,7 @@ func (h *Handler) newCredential(
 	case !x.hasPasskey():
 		hash, err = h.hashNewPassword(c, user, x.Password)
 	case x.Password != "":
-		err = refuse(wire.CodeBadRequest, "password", "password: want either this or passkey, not both")
+		err = refuse(coded.BadRequest, "password", sentence.Plain("password: want either this or passkey, not both"))
 	default:
 		passkey, handle, err = h.newPasskey(c, user, x.Passkey)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/notify"
@@ -37,7 +38,7 @@ func (h *Handler) forgot(c *call) (any, error) {
 	case !h.notifier.SendsMail():
 		return nil, errNoMail
 	case who == "" || len(who) > wire.MaxEmail:
-		return nil, refuse(wire.CodeBadRequest, "user", sentence.UsernameOrEmailMissing)
+		return nil, refuse(coded.BadRequest, "user", sentence.UsernameOrEmailMissing)
 	case !h.outbox.plan(func(ctx context.Context) error { return h.mailResetLinks(ctx, who) }):
 		return nil, errBusy
 	}

@@ -6,8 +6,8 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 const (
@@ -26,7 +26,7 @@ var namePattern = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{1,31}$`)
 func newName(text string) (string, error) {
 	text = strings.TrimSpace(text)
 	if !namePattern.MatchString(text) {
-		return "", refuse(wire.CodeBadRequest, "user", sentence.UsernameInvalid)
+		return "", refuse(coded.BadRequest, "user", sentence.UsernameInvalid)
 	}
 	return strings.ToLower(text), nil
 }
@@ -37,14 +37,14 @@ func checkNewPassword(password string, context ...string) error {
 	letters := []rune(norm.NFKC.String(password))
 	switch {
 	case len(letters) < minPassword:
-		return refuse(wire.CodeBadRequest, "password",
+		return refuse(coded.BadRequest, "password",
 			sentence.PasswordTooShort(minPassword))
 	case len(letters) > maxPassword:
-		return refuse(wire.CodeBadRequest, "password", sentence.PasswordTooLong(maxPassword))
+		return refuse(coded.BadRequest, "password", sentence.PasswordTooLong(maxPassword))
 	}
 
 	if estimateGuesses(string(letters), append(context, "parley")) < minGuesses {
-		return refuse(wire.CodeBadRequest, "password", sentence.PasswordTooEasy)
+		return refuse(coded.BadRequest, "password", sentence.PasswordTooEasy)
 	}
 	return nil
 }

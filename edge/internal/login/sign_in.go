@@ -16,11 +16,12 @@ import (
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/event"
 )
 
-var errWrongPassword = refuse(wire.CodeUnauthenticated, "", sentence.SignInIncorrect)
+var errWrongPassword = coded.New(coded.Unauthenticated, sentence.SignInIncorrect)
 
 // describe says how people can sign in.
 func (h *Handler) describe(c *call) (any, error) {
@@ -148,7 +149,7 @@ func (h *Handler) signInWithPasskey(c *call) (any, error) {
 
 	s, err := h.startSession(c, l, passkey, body.sessionOptions)
 	if errors.Is(err, accounts.ErrStale) {
-		return nil, refuse(wire.CodeUnauthenticated, "passkey", sentence.PasskeyRemoved)
+		return nil, refuse(coded.Unauthenticated, "passkey", sentence.PasskeyRemoved)
 	}
 	return s, err
 }

@@ -8,8 +8,8 @@ import (
 	"golang.org/x/oauth2"
 
 	"github.com/parley-chat/parley/edge/internal/api"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -20,7 +20,7 @@ import (
 // terminalCodeLife is how long a code may take from the browser to the terminal.
 const terminalCodeLife = 5 * time.Minute
 
-var errBadCode = refuse(wire.CodeBadRequest, "code", sentence.TerminalCodeInvalid)
+var errBadCode = refuse(coded.BadRequest, "code", sentence.TerminalCodeInvalid)
 
 func terminalPurpose(challenge string) string { return "terminal with " + challenge }
 
@@ -31,7 +31,8 @@ func (h *Handler) approveTerminal(c *call) (any, error) {
 		return nil, err
 	}
 	if hash, err := base64.RawURLEncoding.DecodeString(body.Challenge); err != nil || len(hash) != sha256.Size {
-		return nil, refuse(wire.CodeBadRequest, "challenge", "challenge: want a SHA-256 hash in unpadded base64url")
+		return nil, refuse(coded.BadRequest, "challenge",
+			sentence.Plain("challenge: want a SHA-256 hash in unpadded base64url"))
 	}
 
 	sealer, err := h.node.Sealer()

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/golang-lru/simplelru"
 
 	"github.com/parley-chat/parley/edge/internal/limits"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 const (
@@ -127,5 +127,5 @@ func tooManyAttempts(wait time.Duration) error {
 	if wait > time.Minute {
 		message = sentence.TooManyAttemptsMinutes(int((wait + time.Minute - 1) / time.Minute))
 	}
-	return &refusal{code: wire.CodeRateLimited, message: message, retry: wait}
+	return &coded.Error{Code: coded.RateLimited, Text: message, RetryAfter: wait}
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/go-webauthn/webauthn/protocol"
 	"github.com/go-webauthn/webauthn/webauthn"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -23,7 +23,7 @@ import (
 // ceremonyLife is how long a user may take for a ceremony.
 const ceremonyLife = 10 * time.Minute
 
-var errWrongPasskey = refuse(wire.CodeUnauthenticated, "passkey", sentence.PasskeyRejected)
+var errWrongPasskey = refuse(coded.Unauthenticated, "passkey", sentence.PasskeyRejected)
 
 // ceremonyStart is the response to the first request.
 type ceremonyStart struct {
@@ -50,11 +50,11 @@ func (h *Handler) relyingParty(c *call) (*webauthn.WebAuthn, error) {
 	page, err := url.Parse(origin)
 	switch {
 	case protocol.ValidateRPID(domain) != nil:
-		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysNeedDomain)
+		return nil, refuse(coded.Unsupported, "passkey", sentence.PasskeysNeedDomain)
 	case err != nil || !strings.HasSuffix("."+page.Hostname(), "."+domain):
-		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysWrongDomain(domain))
+		return nil, refuse(coded.Unsupported, "passkey", sentence.PasskeysWrongDomain(domain))
 	case domain != "localhost" && !h.node.IsConfiguredOrigin(origin):
-		return nil, refuse(wire.CodeUnsupported, "passkey", sentence.PasskeysWrongOrigin)
+		return nil, refuse(coded.Unsupported, "passkey", sentence.PasskeysWrongOrigin)
 	}
 
 	timeout := webauthn.TimeoutConfig{Timeout: ceremonyLife}
@@ -99,7 +99,7 @@ func (h *Handler) newPasskey(c *call, user string, raw json.RawMessage) (*accoun
 	}
 	state, response, ok := openCeremony(c, creationPurpose(user), raw)
 	if !ok {
-		return nil, nil, refuse(wire.CodeBadRequest, "passkey", sentence.PasskeyRequestExpired)
+		return nil, nil, refuse(coded.BadRequest, "passkey", sentence.PasskeyRequestExpired)
 	}
 
 	var created *webauthn.Credential
@@ -109,7 +109,7 @@ func (h *Handler) newPasskey(c *call, user string, raw json.RawMessage) (*accoun
 	}
 	if err != nil {
 		h.log.Info("passkey rejected", "user", user, "address", c.address(), "err", err)
-		return nil, nil, refuse(wire.CodeBadRequest, "passkey", sentence.PasskeyUnverified)
+		return nil, nil, refuse(coded.BadRequest, "passkey", sentence.PasskeyUnverified)
 	}
 
 	data, err := json.Marshal(passkeyData{created.PublicKey, created.Flags.BackupEligible, created.Transport})
@@ -145,7 +145,7 @@ func (h *Handler) verifyPasskey(c *call, raw json.RawMessage) (*accounts.Login, 
 		return nil, nil, err
 	}
 
-	expired := refuse(wire.CodeUnauthenticated, "passkey", sentence.PasskeyRequestExpired)
+	expired := refuse(coded.Unauthenticated, "passkey", sentence.PasskeyRequestExpired)
 	state, response, ok := openCeremony(c, h.assertionPurpose(), raw)
 	if !ok {
 		return nil, nil, expired

@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -17,7 +18,7 @@ var activityFrames = []declaration{
 func listActivity(ctx context.Context, s *Session, f *wire.ListActivity) (wire.ServerFrame, error) {
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
 	if err != nil || (len(after) > 0 && !state.IsActivityPosition(after)) {
-		return nil, refusal(state.BadRequest, "after: want the value of next in the previous response")
+		return nil, coded.Errorf(coded.BadRequest, "after: want the value of next in the previous response")
 	}
 
 	blocked, _, err := s.Region.Directory.BlockedBy(ctx, s.User) // a lost shard also makes the page incomplete

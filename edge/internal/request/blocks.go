@@ -6,6 +6,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -21,7 +22,7 @@ var blockFrames = []declaration{
 // the hub hides their status from each other.
 func block(ctx context.Context, s *Session, f *wire.Block) (wire.ServerFrame, error) {
 	if f.Conv.IsGroup() {
-		return nil, refusalWith(state.Forbidden, sentence.GroupCannotBlock)
+		return nil, coded.New(coded.Forbidden, sentence.GroupCannotBlock)
 	}
 	return changeRoom(ctx, s, f.ID, f.Conv, &logpb.ConversationChange{Kind: state.BlockUser})
 }

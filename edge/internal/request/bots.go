@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -32,7 +33,7 @@ var botFrames = []declaration{
 func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, error) {
 	user := state.BotUser(s.User, f.Name)
 	if err := event.CheckUser(user); err != nil {
-		return nil, refusal(state.BadRequest, "name: %v", err)
+		return nil, coded.Errorf(coded.BadRequest, "name: %v", err)
 	}
 	if mayCreate, err := s.Region.UserShard(s.User).MayCreateBots(ctx, s.User); err != nil {
 		return nil, err
@@ -46,10 +47,10 @@ func addBot(ctx context.Context, s *Session, f *wire.AddBot) (wire.ServerFrame, 
 			return nil, err
 		}
 		if view == nil || view.Role != event.RoleOwner {
-			return nil, refusal(state.Forbidden, "convs: you are not an owner of room %s", conv)
+			return nil, coded.Errorf(coded.Forbidden, "convs: you are not an owner of room %s", conv)
 		}
 		if conv.IsEncrypted() && f.Access == wire.AccessWrite { // it couldn't read the members' keys
-			return nil, refusalWith(state.Forbidden, sentence.WebhookInEncryptedRoom)
+			return nil, coded.New(coded.Forbidden, sentence.WebhookInEncryptedRoom)
 		}
 	}
 
@@ -125,7 +126,8 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 
 	i := slices.IndexFunc(bots, func(b *logpb.Bot) bool { return b.GetUser() == user })
 	if i >= 0 && !bots[i].GetRemoved() {
-		return created, refusal(state.Conflict, "name: you already have this bot: remove it or choose another name")
+		return created, coded.Errorf(coded.Conflict,
+			"name: you already have this bot: remove it or choose another name")
 	}
 	if refused := state.CheckBotLimit(bots); refused != nil { // before the name is registered
 		return created, refused
@@ -136,14 +138,15 @@ func registerBot(ctx context.Context, s *Session, user string) (created time.Tim
 			return created, err
 		}
 		if home != "" {
-			return created, refusal(state.Conflict, "name: user %s already exists: choose another name", user)
+			return created, coded.Errorf(coded.Conflict, "name: user %s already exists: choose another name", user)
 		}
 	}
 
 	if home, err := s.Region.Homes.SignIn(ctx, user, s.Region.Name()); err != nil {
 		return created, err
 	} else if home != s.Region.Name() {
-		return created, refusal(state.Conflict, "name: user %s already exists in %s: choose another name", user, home)
+		return created, coded.Errorf(coded.Conflict, "name: user %s already exists in %s: choose another name",
+			user, home)
 	}
 
 	if i >= 0 { // the profile was erased with the earlier bot
@@ -200,7 +203,7 @@ func renewBot(ctx context.Context, s *Session, f *wire.RenewBot) (wire.ServerFra
 	if isRevoked, err := s.Region.Accounts.IsBotRevoked(ctx, bot.GetUser(), earliest); err != nil {
 		return nil, err
 	} else if isRevoked {
-		return nil, refusalWith(state.Forbidden, sentence.BotRevoked)
+		return nil, coded.New(coded.Forbidden, sentence.BotRevoked)
 	}
 
 	// The pushes and digests that the former token has set up must not resume.
@@ -300,8 +303,8 @@ func leaveRooms(ctx context.Context, s *Session, user string, scope []event.Conv
 		_, err := s.execute(ctx, 0, conv, &logpb.Command{RemoveMembers: &logpb.ConversationChange{
 			Conv: conv[:], By: user, Members: []*logpb.Member{{User: user}},
 		}})
-		refused := (*state.Refusal)(nil)
-		if isGone := errors.As(err, &refused) && refused.Code == state.NotFound; err != nil && !isGone {
+		refused := (*coded.Error)(nil)
+		if isGone := errors.As(err, &refused) && refused.Code == coded.NotFound; err != nil && !isGone {
 			return err
 		}
 	}
@@ -314,11 +317,11 @@ func leaveRooms(ctx context.Context, s *Session, user string, scope []event.Conv
 // adoptableBot returns the bot that a request adopts. The caller has checked that the user owns the rooms.
 func adoptableBot(ctx context.Context, s *Session, f *wire.AddBot) (*logpb.Bot, error) {
 	if len(f.Convs) == 0 {
-		return nil, refusal(state.BadRequest, "convs: missing: want the rooms in which to adopt %s", f.Adopt)
+		return nil, coded.Errorf(coded.BadRequest, "convs: missing: want the rooms in which to adopt %s", f.Adopt)
 	}
 	creator := state.BotCreator(f.Adopt)
 	if creator == "" {
-		return nil, refusal(state.BadRequest, "adopt: %s: want a bot's username, such as alice:monitor", f.Adopt)
+		return nil, coded.Errorf(coded.BadRequest, "adopt: %s: want a bot's username, such as alice:monitor", f.Adopt)
 	}
 
 	bot, err := s.Region.Accounts.Bot(ctx, f.Adopt)
@@ -333,7 +336,7 @@ func adoptableBot(ctx context.Context, s *Session, f *wire.AddBot) (*logpb.Bot, 
 			return nil, err
 		}
 		if len(read) == 0 || bot.GetCreated() == 0 { // a bot removed by its creator keeps only its name
-			return nil, refusal(state.NotFound, "adopt: bot %s not found in room %s", f.Adopt, conv)
+			return nil, coded.Errorf(coded.NotFound, "adopt: bot %s not found in room %s", f.Adopt, conv)
 		}
 
 		view, err := shard.View(ctx, conv, creator)
@@ -341,7 +344,7 @@ func adoptableBot(ctx context.Context, s *Session, f *wire.AddBot) (*logpb.Bot, 
 			return nil, err
 		}
 		if view != nil && !bot.GetRemoved() { // a deactivated creator stays a member
-			return nil, refusal(state.Conflict,
+			return nil, coded.Errorf(coded.Conflict,
 				"adopt: %s is still in room %s: want a bot whose creator has left", creator, conv)
 		}
 	}

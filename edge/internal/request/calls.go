@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -58,13 +59,13 @@ func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Memb
 	i := slices.IndexFunc(parties, func(m event.Member) bool { return m.User != s.User })
 	switch {
 	case conv.IsGroup():
-		return nil, refusalWith(state.Forbidden, sentence.CallInGroup)
+		return nil, coded.New(coded.Forbidden, sentence.CallInGroup)
 	case view.Kind != event.ConvDM || i < 0:
-		return nil, refusalWith(state.Forbidden, sentence.CallNotDirect)
+		return nil, coded.New(coded.Forbidden, sentence.CallNotDirect)
 	case view.HasBlocked:
-		return nil, refusalWith(state.Forbidden, sentence.UserBlocked)
+		return nil, coded.New(coded.Forbidden, sentence.UserBlocked)
 	case view.IsBlocked:
-		return nil, refusalWith(state.Forbidden, sentence.CallRejected)
+		return nil, coded.New(coded.Forbidden, sentence.CallRejected)
 	}
 
 	account, err := s.Region.ShardOf(conv).Account(ctx, parties[i].User)
@@ -72,9 +73,9 @@ func callParties(ctx context.Context, s *Session, conv event.Conv) ([]event.Memb
 	case err != nil:
 		return nil, err
 	case state.MayBeBot(parties[i].User) && !state.IsPerson(account):
-		return nil, refusalWith(state.Forbidden, sentence.CallToBot)
+		return nil, coded.New(coded.Forbidden, sentence.CallToBot)
 	case state.IsDeactivated(account):
-		return nil, refusalWith(state.Forbidden, sentence.UserDeactivated(parties[i].User))
+		return nil, coded.New(coded.Forbidden, sentence.UserDeactivated(parties[i].User))
 	}
 	return parties, nil
 }

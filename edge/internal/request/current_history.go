@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
@@ -56,9 +57,9 @@ func getCurrentHistory(ctx context.Context, s *Session, f *wire.History) (wire.S
 
 // renameBefore makes an error about history.Query.Before name the field of the request.
 func renameBefore(err error, field string) error {
-	if refused := (*state.Refusal)(nil); errors.As(err, &refused) {
+	if refused := (*coded.Error)(nil); errors.As(err, &refused) {
 		if reason, ok := strings.CutPrefix(refused.Message, "before:"); ok {
-			return &state.Refusal{Code: refused.Code, Message: field + ":" + reason}
+			return coded.Errorf(refused.Code, "%s:%s", field, reason)
 		}
 	}
 	return err

@@ -8,10 +8,10 @@ import (
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -52,7 +52,7 @@ func addRecords(ctx context.Context, s *Session, f *wire.AddRecords) (wire.Serve
 	}
 
 	if !s.Scope.Permits(policy.Writers) {
-		return nil, refusal(state.Forbidden, "token: not permitted to write in this conversation")
+		return nil, coded.Errorf(coded.Forbidden, "token: not permitted to write in this conversation")
 	}
 	add.Conv = f.Conv[:]
 	return s.execute(ctx, f.ID, f.Conv, &logpb.Command{AddRecords: add})
@@ -64,7 +64,7 @@ func getRecords(ctx context.Context, s *Session, f *wire.GetRecords) (wire.Serve
 	response := &wire.Records{Re: f.ID, Sets: make([]wire.RecordSet, len(f.Sets))}
 	for i, q := range f.Sets {
 		if !q.Conv.IsZero() && !s.Scope.HasConv(q.Conv) {
-			return nil, refusal(state.Forbidden, "token: not permitted to access conversation %s", q.Conv)
+			return nil, coded.Errorf(coded.Forbidden, "token: not permitted to access conversation %s", q.Conv)
 		}
 		if !q.Conv.IsZero() && s.lacksShard(q.Conv.Shard(len(s.Region.Shards()))) {
 			return nil, s.checkKnownMember(q.Conv)

@@ -3,14 +3,13 @@ package request
 import (
 	"context"
 	"errors"
-	"fmt"
 	"math/rand/v2"
-	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/edge/internal/errorframe"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/history"
@@ -23,35 +22,22 @@ const unavailableRetry = time.Second
 
 // Unavailable returns an error with the code unavailable. Its retry delay spreads the clients over a second.
 func Unavailable(re uint64, message string) *wire.Error {
-	delay := unavailableRetry + rand.N(unavailableRetry) //nolint:gosec // jitter
-	return &wire.Error{Re: re, Code: wire.CodeUnavailable, Message: message, RetryMS: delay.Milliseconds()}
+	return unavailableIn(re, event.Conv{}, sentence.Plain(message))
 }
 
 // unavailableIn is Unavailable for a request about a conversation.
-func unavailableIn(re uint64, conv event.Conv, message string) *wire.Error {
-	e := Unavailable(re, message)
-	e.Conv = conv
+func unavailableIn(re uint64, conv event.Conv, text sentence.Text) *wire.Error {
+	delay := unavailableRetry + rand.N(unavailableRetry) //nolint:gosec // jitter
+	e := errorframe.New(coded.Unavailable, text)
+	e.Re, e.Conv, e.RetryMS = re, conv, delay.Milliseconds()
 	return e
 }
 
-// refusal returns an error whose code and message the client receives.
-func refusal(code state.Code, format string, args ...any) error {
-	return refusalWith(code, fmt.Sprintf(format, args...))
-}
-
-// refusalWith returns a refusal whose message is complete, such as one from package sentence.
-func refusalWith(code state.Code, message string) error {
-	return &state.Refusal{Code: code, Message: message}
-}
-
-// temporaryRefusals are the refusals after which a client is to try again.
-var temporaryRefusals = []state.Code{state.Moved, state.BacklogFull, state.NotBackfilled}
-
-// errorFrame returns the response for a handler's error. Only a state.Refusal or a feature.Error reaches the client
+// errorFrame returns the response for a handler's error. Only a coded.Error or a feature.Error reaches the client
 // with its own message.
 func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error {
 	e := &wire.Error{Re: id, Conv: conv}
-	var refused *state.Refusal
+	var refused *coded.Error
 	var missing *feature.Error
 	var unconfirmed *homes.UnconfirmedError
 	switch {
@@ -60,13 +46,13 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 		// Clients look for the name as typed, so it isn't escaped.
 		e = unavailableIn(id, conv, sentence.NameUnconfirmed(unconfirmed.Name))
 		e.Reason = wire.ReasonName
-	case errors.As(err, &refused) && !slices.Contains(temporaryRefusals, refused.Code):
-		e.Code = string(refused.Code)
-		e.Message = refused.Message
+	case errors.As(err, &refused) && refused.Code.Public() != coded.Unavailable:
+		e = errorframe.Of(refused)
+		e.Re, e.Conv = id, conv
 	case errors.As(err, &missing):
 		e.Code = wire.CodeUnsupported
 		e.Message = missing.Sentence()
-	case errors.Is(err, history.ErrOutOfReach), refused != nil && refused.Code == state.NotBackfilled:
+	case errors.Is(err, history.ErrOutOfReach), refused != nil && refused.Code == coded.NotBackfilled:
 		s.Log.Info("request failed temporarily", "err", err)
 		e = unavailableIn(id, conv, sentence.HistoryUnavailable)
 		e.Reason = wire.ReasonHistory
@@ -74,11 +60,11 @@ func (s *Session) errorFrame(id uint64, conv event.Conv, err error) *wire.Error 
 		e.Code = wire.CodeUnsupported
 		e.Message = "t: not supported until all nodes are upgraded"
 	case errors.Is(err, shard.ErrLost): // logged once for the shard
-		return unavailableIn(id, conv, "temporarily unavailable: a part of the region is down")
+		return unavailableIn(id, conv, sentence.Plain("temporarily unavailable: a part of the region is down"))
 	case refused != nil, errors.Is(err, shard.ErrUnavailable),
 		errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
 		s.Log.Info("request failed temporarily", "err", err)
-		return unavailableIn(id, conv, "temporarily unavailable: try again")
+		return unavailableIn(id, conv, sentence.Plain("temporarily unavailable: try again"))
 	default:
 		s.Log.Error("request failed", "err", err)
 		e.Code = wire.CodeInternal

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 )
@@ -21,7 +21,7 @@ var fileFrames = []declaration{
 const fileTimeout = 3 * time.Second
 
 // errNoFiles refuses a file in a region without file storage.
-var errNoFiles = refusal(wire.CodeUnsupported, "files: not enabled in this region: an operator can set files.to")
+var errNoFiles = coded.Errorf(wire.CodeUnsupported, "files: not enabled in this region: an operator can set files.to")
 
 // uploadedFiles returns the descriptions of files that the user has uploaded.
 func uploadedFiles(s *Session, f *wire.Send) ([]*logpb.File, error) {
@@ -56,7 +56,7 @@ func openFile(ctx context.Context, s *Session, f *wire.OpenFile) (wire.ServerFra
 
 	err := s.Files.CheckUse(ctx, f.Conv, f.File)
 	if errors.Is(err, files.ErrNotFound) {
-		return nil, refusal(state.NotFound, "file: %s is not attached to any message in this conversation", f.File)
+		return nil, coded.Errorf(coded.NotFound, "file: %s is not attached to any message in this conversation", f.File)
 	}
 	if err != nil {
 		return nil, err

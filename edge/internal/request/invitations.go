@@ -5,13 +5,13 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/base64"
-	"errors"
 	"strings"
 	"time"
 	"unicode"
 
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -70,7 +70,7 @@ func parseInvitationToken(field, token string) (t invitationToken, err error) {
 		}
 	}
 
-	return t, refusal(state.BadRequest,
+	return t, coded.Errorf(coded.BadRequest,
 		"%s: %.80q: want an invitation token, the part of its URL after #join=", field, token)
 }
 
@@ -101,7 +101,7 @@ func invite(ctx context.Context, s *Session, f *wire.Invite) (wire.ServerFrame, 
 	if f.Expires == 0 {
 		x.Invitation.Expires = now.Add(defaultInvitationAge).UnixMilli()
 	} else if f.Expires <= now.UnixMilli() || f.Expires > now.UnixMilli()+state.MaxInvitationAge {
-		return nil, refusal(state.BadRequest, "expires: want a Unix time in milliseconds within the next 366 days")
+		return nil, coded.Errorf(coded.BadRequest, "expires: want a Unix time in milliseconds within the next 366 days")
 	}
 
 	if err := s.Region.Invitations.Change(ctx, token.region, x); err != nil {
@@ -164,7 +164,7 @@ func uninvite(ctx context.Context, s *Session, f *wire.Uninvite) (wire.ServerFra
 		return nil, err
 	}
 	if token.conv != f.Conv {
-		return nil, refusal(state.BadRequest, "token: belongs to another conversation")
+		return nil, coded.Errorf(coded.BadRequest, "token: belongs to another conversation")
 	}
 
 	x := token.change()
@@ -227,7 +227,7 @@ const joinInterval = 50 * time.Millisecond
 func waitForRoomInfo(ctx context.Context, s *Session, id uint64, conv event.Conv) (wire.ServerFrame, error) {
 	for {
 		frame, err := describe(ctx, s, id, conv)
-		if refused := (*state.Refusal)(nil); !errors.As(err, &refused) || refused.Code != state.NotFound {
+		if coded.CodeOf(err) != coded.NotFound {
 			return frame, err
 		}
 		if !retry.Sleep(ctx, joinInterval) {

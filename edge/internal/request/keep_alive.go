@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 var keepAliveFrames = []declaration{
@@ -44,7 +44,7 @@ func renewToken(ctx context.Context, s *Session, f *wire.Hello) (wire.ServerFram
 		err = auth.ErrInvalid // no region has checked this token of a bot
 	}
 	if err == nil && identity.User != s.User {
-		return nil, refusal(state.Forbidden, "token: belongs to another user: open a separate connection")
+		return nil, coded.Errorf(coded.Forbidden, "token: belongs to another user: open a separate connection")
 	}
 	if err == nil && identity.Role != s.Role { // the session's rights and limits are fixed
 		s.Queue.GoAway(&wire.Goaway{Reason: "the new token has another role"})

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/golang-lru/simplelru"
 	"golang.org/x/sync/singleflight"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -94,7 +95,7 @@ func (c *lastMessageCache) fill(key lastMessageKey, read func() (*event.Event, e
 	until := time.Now().Add(lastMessageTTL) // the message may be erased while it is in transit
 	message, err := read()
 
-	var refused *state.Refusal
+	var refused *coded.Error
 	if err == nil {
 		c.put(key, message, until)
 	} else if !errors.As(err, &refused) { // one user's refusal must not be cached for others

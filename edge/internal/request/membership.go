@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -101,6 +101,6 @@ func appendConvs(convs []event.Conv, v reflect.Value) []event.Conv {
 }
 
 func isNotFound(err error) bool {
-	refused, ok := errors.AsType[*state.Refusal](err)
-	return ok && refused.Code == state.NotFound
+	refused, ok := errors.AsType[*coded.Error](err)
+	return ok && refused.Code == coded.NotFound
 }

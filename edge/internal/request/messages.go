@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -142,7 +143,7 @@ const forwardTimeout = 3 * time.Second
 // state.UnknownAuthor unless the user can read the original, and it has the same text and files.
 func checkForwarded(s *Session, f *wire.Send) ([]*logpb.File, string, error) {
 	if f.Forward.Conv.IsEncrypted() {
-		return nil, "", refusalWith(state.Forbidden, sentence.ForwardEncrypted)
+		return nil, "", coded.New(coded.Forbidden, sentence.ForwardEncrypted)
 	}
 
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
@@ -186,7 +187,7 @@ func readable(ctx context.Context, s *Session, m wire.Original) (*event.Event, e
 	if err == nil {
 		err = s.confirmMember(ctx, m.Conv) // a send isn't a read, so frameType.respond doesn't check
 	}
-	if errors.As(err, new(*state.Refusal)) {
+	if errors.As(err, new(*coded.Error)) {
 		return nil, nil // there is no such conversation, or the user is not a member
 	}
 	if err != nil || len(page.Events) == 0 {

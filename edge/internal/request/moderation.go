@@ -7,6 +7,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -35,7 +36,7 @@ var reportPolicy = policy.Policy{
 // report reads the message as the user, so nobody can show the administrators what they cannot read themselves.
 func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, error) {
 	if f.Text != "" && !f.Conv.IsEncrypted() {
-		return nil, refusal(state.BadRequest, "text: only allowed in an encrypted conversation")
+		return nil, coded.Errorf(coded.BadRequest, "text: only allowed in an encrypted conversation")
 	}
 	if err := s.checkMember(ctx, f.Conv); err != nil {
 		return nil, err
@@ -48,7 +49,7 @@ func report(ctx context.Context, s *Session, f *wire.Report) (wire.ServerFrame, 
 	case len(page.Events) == 0:
 		return nil, state.NoSuchMessage()
 	case page.Events[0].From == s.User:
-		return nil, refusalWith(state.Forbidden, sentence.ReportOwnMessage)
+		return nil, coded.New(coded.Forbidden, sentence.ReportOwnMessage)
 	}
 
 	x := &logpb.Report{
@@ -119,11 +120,11 @@ func checkManagesBans(ctx context.Context, s *Session, conv event.Conv) error {
 	case err != nil:
 		return err
 	case v.ID.IsGroup():
-		return refusalWith(state.Forbidden, sentence.GroupCannotBan)
+		return coded.New(coded.Forbidden, sentence.GroupCannotBan)
 	case v.Kind != event.ConvRoom:
-		return refusalWith(state.Forbidden, sentence.DirectCannotBan)
+		return coded.New(coded.Forbidden, sentence.DirectCannotBan)
 	case v.Role != event.RoleOwner:
-		return refusalWith(state.Forbidden, sentence.OnlyOwnersBan)
+		return coded.New(coded.Forbidden, sentence.OnlyOwnersBan)
 	}
 	return nil
 }

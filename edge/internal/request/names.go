@@ -11,9 +11,9 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/internal/text/fold"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -46,7 +46,7 @@ type nameResolver struct {
 	lookups, spellingLookups int
 }
 
-// resolve returns the user that a name refers to, or "". If the name is ambiguous, the error is a Refusal.
+// resolve returns the user that a name refers to, or "". If the name is ambiguous, the error is a refusal.
 func (r *nameResolver) resolve(ctx context.Context, name string) (string, error) {
 	users, err := r.matches(ctx, name)
 	switch {
@@ -54,7 +54,7 @@ func (r *nameResolver) resolve(ctx context.Context, name string) (string, error)
 		return "", err
 	case len(users) > 1:
 		slices.Sort(users)
-		return "", refusalWith(state.BadRequest, sentence.NameAmbiguous(escaped(name), users[0], users[1]))
+		return "", coded.New(coded.BadRequest, sentence.NameAmbiguous(escaped(name), users[0], users[1]))
 	}
 	return users[0], nil
 }
@@ -156,7 +156,7 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 
 	r.lookups++
 	if r.lookups > maxDirectoryLookups {
-		return nil, refusalWith(state.BadRequest, sentence.NameLookupLimit(maxDirectoryLookups))
+		return nil, coded.New(coded.BadRequest, sentence.NameLookupLimit(maxDirectoryLookups))
 	}
 
 	found, _, err := r.Region.Directory.FindProfiles(ctx, name, maxCandidates)
@@ -176,7 +176,7 @@ func (r *nameResolver) lookUp(ctx context.Context, name string) ([]*logpb.Profil
 func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNames bool) ([]event.Member, error) {
 	if !slices.ContainsFunc(names, func(name string) bool { return event.CheckUser(name) != nil }) {
 		members, err := s.Region.Homes.ResolveMembers(ctx, names, event.RoleMember)
-		if unknown := (*state.Refusal)(nil); !errors.As(err, &unknown) {
+		if unknown := (*coded.Error)(nil); !errors.As(err, &unknown) {
 			return members, err
 		}
 	}
@@ -196,9 +196,9 @@ func (s *Session) membersNamed(ctx context.Context, names []string, hasDisplayNa
 		case err != nil:
 			return nil, err
 		case user == "" && event.CheckUser(name) == nil:
-			return nil, refusal(state.NotFound, "user %s is not registered", name)
+			return nil, coded.Errorf(coded.NotFound, "user %s is not registered", name)
 		case user == "":
-			return nil, refusalWith(state.NotFound, sentence.NameNotFound(escaped(name)))
+			return nil, coded.New(coded.NotFound, sentence.NameNotFound(escaped(name)))
 		case !slices.Contains(users, user):
 			users = append(users, user)
 		}
@@ -218,7 +218,7 @@ func (s *Session) usernames(ctx context.Context, names ...string) ([]string, err
 		}
 
 		user, err := r.resolve(ctx, name)
-		if ambiguous := (*state.Refusal)(nil); !errors.As(err, &ambiguous) && (user == "" || user == name) {
+		if ambiguous := (*coded.Error)(nil); !errors.As(err, &ambiguous) && (user == "" || user == name) {
 			continue
 		}
 
@@ -266,7 +266,7 @@ func (s *Session) checkActive(ctx context.Context, members []event.Member) error
 
 	profiles, _ := s.Region.Directory.Profiles(ctx, users)
 	if i := slices.IndexFunc(profiles, (*logpb.Profile).GetIsDeactivated); i >= 0 {
-		return refusalWith(state.Forbidden, sentence.UserDeactivated(profiles[i].GetUser()))
+		return coded.New(coded.Forbidden, sentence.UserDeactivated(profiles[i].GetUser()))
 	}
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/internal/sendqueue"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -28,12 +29,12 @@ var notificationFrames = []declaration{
 // addPushSubscription adds a browser that is notified while the user has no active client.
 func addPushSubscription(ctx context.Context, s *Session, f *wire.Push) (wire.ServerFrame, error) {
 	if s.Notifier.PushKey() == "" {
-		return nil, refusal(wire.CodeUnsupported,
+		return nil, coded.Errorf(wire.CodeUnsupported,
 			"t: push notifications are not enabled: an operator can set notifications.push_key_file")
 	}
 	x := f.Subscription
 	if err := s.Notifier.CheckEndpoint(x.Endpoint); err != nil {
-		return nil, refusal(state.BadRequest, "%v", err)
+		return nil, coded.Errorf(coded.BadRequest, "%v", err)
 	}
 
 	token, err := s.warrant()
@@ -84,10 +85,10 @@ func changeSettings(ctx context.Context, s *Session, f *wire.Notify) (wire.Serve
 
 	if f.Email != nil {
 		if s.Role == auth.RoleParticipant && *f.Email != "" { // the address would get messages after the token expires
-			return nil, refusal(state.Forbidden, "email: a participant can't set an address: use the service key")
+			return nil, coded.Errorf(coded.Forbidden, "email: a participant can't set an address: use the service key")
 		}
 		if s.Notifier == nil {
-			return nil, refusal(wire.CodeUnsupported,
+			return nil, coded.Errorf(wire.CodeUnsupported,
 				"email: notifications are not enabled: an operator can set notifications")
 		}
 
@@ -138,7 +139,7 @@ func quietHours(q wire.QuietHours) (*logpb.QuietHours, error) {
 		return &logpb.QuietHours{}, nil
 	}
 	if _, err := time.LoadLocation(q.Zone); err != nil || q.Zone == "Local" {
-		return nil, refusal(state.BadRequest,
+		return nil, coded.Errorf(coded.BadRequest,
 			"quiet: zone: %.80q: want an IANA time zone, such as Europe/Berlin", q.Zone)
 	}
 	return &logpb.QuietHours{From: minuteOf(q.From), To: minuteOf(q.To), Zone: q.Zone}, nil

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
@@ -22,7 +22,7 @@ func addKeptFields(s *Session, f *wire.Send) error {
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
 	page, err := s.Region.History.Read(ctx, f.Conv, history.Query{Messages: []event.ID{f.Ref}, Member: s.User})
-	if errors.As(err, new(*state.Refusal)) {
+	if errors.As(err, new(*coded.Error)) {
 		return nil
 	}
 	if err != nil || len(page.Events) == 0 || page.Events[0].From != s.User {

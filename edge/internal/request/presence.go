@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -33,7 +34,7 @@ func watch(ctx context.Context, s *Session, f *wire.Watch) (wire.ServerFrame, er
 					return err // the user is not registered
 				}
 			}
-			return refusal(state.Forbidden, "users: you do not share a conversation with %s", user)
+			return coded.Errorf(coded.Forbidden, "users: you do not share a conversation with %s", user)
 		}
 
 		s.Queue.Send(&wire.OK{Re: f.ID}) // precedes the status of the users

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/lookalike"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/picture"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -48,7 +49,7 @@ const (
 // setProfile changes the user's own profile. Fields that are missing keep their value.
 func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.ServerFrame, error) {
 	if s.User == accounts.Team { // someone who had this name before it was reserved
-		return nil, refusalWith(state.Forbidden, sentence.ProfileNotAllowed)
+		return nil, coded.New(coded.Forbidden, sentence.ProfileNotAllowed)
 	}
 
 	old, err := s.Region.Directory.Profile(ctx, s.User)
@@ -63,15 +64,15 @@ func setProfile(ctx context.Context, s *Session, f *wire.SetProfile) (wire.Serve
 	if f.Name != nil {
 		x.Name = strings.TrimSpace(*f.Name)
 		if strings.ContainsFunc(x.Name, accounts.IsInvisible) {
-			return nil, refusal(state.BadRequest, "name: must not contain control characters")
+			return nil, coded.Errorf(coded.BadRequest, "name: must not contain control characters")
 		}
 		if lookalike.IsInvisible(x.GetName()) {
-			return nil, refusalWith(state.BadRequest, sentence.ProfileNameInvisible)
+			return nil, coded.New(coded.BadRequest, sentence.ProfileNameInvisible)
 		}
 	}
 	if f.Picture != nil {
 		if x.PictureType, x.Picture, err = picture.DecodeProfile(*f.Picture); err != nil {
-			return nil, refusal(state.BadRequest, "picture: %v", err)
+			return nil, coded.Errorf(coded.BadRequest, "picture: %v", err)
 		}
 	}
 	x.Words = accounts.ProfileWords(x.GetName(), s.User)
@@ -98,15 +99,15 @@ func detailsOf(f *wire.SetProfile) (*logpb.ProfileChange, error) {
 	zone := change.GetTimeZone()
 	switch {
 	case strings.ContainsFunc(text, func(r rune) bool { return accounts.IsInvisible(r) && !isEmojiTag(r) }):
-		return nil, refusal(state.BadRequest, "status: must be one line, without control characters")
+		return nil, coded.Errorf(coded.BadRequest, "status: must be one line, without control characters")
 	case f.StatusUntil != 0 && text == "":
-		return nil, refusal(state.BadRequest, "status: missing: with status_until, want the text that expires")
+		return nil, coded.Errorf(coded.BadRequest, "status: missing: with status_until, want the text that expires")
 	case hasExpired(change.GetStatus()) || f.StatusUntil > time.Now().AddDate(maxStatusYears, 0, 0).UnixMilli():
-		return nil, refusal(state.BadRequest,
+		return nil, coded.Errorf(coded.BadRequest,
 			"status_until: %d: want a time in the next %d years, in Unix milliseconds", f.StatusUntil, maxStatusYears)
 	}
 	if _, err := time.LoadLocation(zone); err != nil || zone == "Local" {
-		return nil, refusal(state.BadRequest, "time_zone: %q: want an IANA time zone, such as Europe/Berlin", zone)
+		return nil, coded.Errorf(coded.BadRequest, "time_zone: %q: want an IANA time zone, such as Europe/Berlin", zone)
 	}
 	return change, nil
 }
@@ -203,7 +204,7 @@ func findUsers(ctx context.Context, s *Session, f *wire.Find) (wire.ServerFrame,
 
 	directory := s.Directory()
 	if directory == DirectoryNone {
-		return nil, refusal(state.Forbidden, "text: user search is disabled on this server")
+		return nil, coded.Errorf(coded.Forbidden, "text: user search is disabled on this server")
 	}
 
 	limit := f.Limit

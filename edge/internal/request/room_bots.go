@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/tokens"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -75,9 +76,9 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	case err != nil:
 		return nil, err
 	case view.Role != event.RoleOwner:
-		return nil, refusalWith(state.Forbidden, sentence.OnlyOwnersRevokeBots)
+		return nil, coded.New(coded.Forbidden, sentence.OnlyOwnersRevokeBots)
 	case !state.MayBeBot(f.User):
-		return nil, refusal(state.BadRequest, "user: %s: want a bot's username, such as alice:monitor", f.User)
+		return nil, coded.Errorf(coded.BadRequest, "user: %s: want a bot's username, such as alice:monitor", f.User)
 	}
 
 	users, err := s.usernames(ctx, f.User)
@@ -89,9 +90,9 @@ func revokeBot(ctx context.Context, s *Session, f *wire.RevokeBot) (wire.ServerF
 	case err != nil:
 		return nil, err
 	case !isLive(bot) || !tokens.BotScope(bot).HasConv(f.Conv):
-		return nil, refusal(state.NotFound, "user: bot %s not found in room %s", f.User, f.Conv)
+		return nil, coded.Errorf(coded.NotFound, "user: bot %s not found in room %s", f.User, f.Conv)
 	case !isLimitedTo(bot, f.Conv):
-		return nil, refusalWith(state.Conflict, sentence.BotInOtherRooms)
+		return nil, coded.New(coded.Conflict, sentence.BotInOtherRooms)
 	}
 
 	// The removal comes before the deletion, so that the room shows who removed the bot, and a request that fails

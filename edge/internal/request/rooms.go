@@ -7,8 +7,8 @@ import (
 	"github.com/parley-chat/parley/edge/internal/hub"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/lookalike"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/rooms"
 )
@@ -31,7 +31,7 @@ func createCost(f *wire.Create) int {
 func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, error) {
 	others := slices.DeleteFunc(slices.Clone(f.Members), func(name string) bool { return name == s.User })
 	if f.Kind == event.ConvDM && len(others) > 1 {
-		return nil, refusal(state.BadRequest, "members: want at most one other user in a direct conversation")
+		return nil, coded.Errorf(coded.BadRequest, "members: want at most one other user in a direct conversation")
 	}
 
 	members, err := s.membersNamed(ctx, append([]string{s.User}, others...), f.DisplayNames)
@@ -48,7 +48,7 @@ func create(ctx context.Context, s *Session, f *wire.Create) (wire.ServerFrame, 
 	case event.ConvGroup:
 		kind = event.ConvDM
 		if conv, err = event.GroupOf(members); err != nil {
-			err = refusal(state.BadRequest, "%v", err)
+			err = coded.Errorf(coded.BadRequest, "%v", err)
 		}
 	}
 	if err != nil {

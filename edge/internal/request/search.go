@@ -9,8 +9,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/shard"
@@ -28,7 +28,7 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	admission.Leave(ctx) // searches are slow, and have their own queue on the voters
 
 	if s.NoSearch {
-		return nil, refusal(wire.CodeUnsupported, "t: message search is disabled on this server")
+		return nil, coded.Errorf(wire.CodeUnsupported, "t: message search is disabled on this server")
 	}
 
 	query, err := s.resolveQuery(ctx, f)
@@ -37,7 +37,8 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	}
 	after, err := base64.RawURLEncoding.DecodeString(f.After)
 	if err != nil || (len(after) > 0 && !search.IsSortKey(after, f.Order == wire.OrderBest)) {
-		return nil, refusal(state.BadRequest, "after: want the value from the previous response, with the same order")
+		return nil, coded.Errorf(coded.BadRequest,
+			"after: want the value from the previous response, with the same order")
 	}
 
 	q := commitlog.Search{User: s.User, Query: query, Best: f.Order == wire.OrderBest, After: after, Limit: f.Limit}
@@ -56,15 +57,17 @@ func searchMessages(ctx context.Context, s *Session, f *wire.Search) (wire.Serve
 	switch {
 	case err != nil:
 		return nil, err
-	case found.Refusal != "":
-		return nil, refusal(state.BadRequest, "query: %s", found.Refusal)
+	case found.Refusal != nil:
+		refusal := *found.Refusal
+		refusal.Message = "query: " + refusal.Message
+		return nil, &refusal
 	case found.Failure != "":
 		s.Log.Warn("search failed: the index is unusable", "err", found.Failure)
 		return Unavailable(f.ID, "search is temporarily unavailable: see the node's logs"), nil
 	case len(names) > 0 && !found.HasConversation && s.Hub.HasLostShard():
 		return nil, shard.ErrLost
 	case len(names) > 0 && !found.HasConversation:
-		return nil, refusal(state.BadRequest,
+		return nil, coded.Errorf(coded.BadRequest,
 			"query: in:%s: want the name or ID of a room that you are in, or the other user of a direct conversation",
 			strings.Join(names, " in:"))
 	}
@@ -120,7 +123,7 @@ func (s *Session) resolveQuery(ctx context.Context, f *wire.Search) (string, err
 		return "", err
 	}
 	if err := search.Check(query); err != nil {
-		return "", refusal(state.BadRequest, "query: %v", err)
+		return "", coded.Errorf(coded.BadRequest, "query: %v", err)
 	}
 	return query, nil
 }
@@ -134,7 +137,7 @@ func locationOf(zone string) (*time.Location, error) {
 
 	location, err := time.LoadLocation(zone)
 	if err != nil || zone == "Local" {
-		return nil, refusal(state.BadRequest,
+		return nil, coded.Errorf(coded.BadRequest,
 			"time_zone: %q: want an IANA time zone, such as Europe/Berlin, or an offset, such as +01:00", zone)
 	}
 	return location, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -127,7 +128,7 @@ func (s *Session) startHooked(hook *sendhook.Hook, m *hookedSend) {
 			<-m.previous
 		}
 
-		isRefused := errors.As(err, new(*state.Refusal))
+		isRefused := errors.As(err, new(*coded.Error))
 		mustRepeat := s.hooked.mustRepeat(m, err != nil && !isRefused)
 		switch {
 		case s.Context.Err() != nil:
@@ -181,9 +182,9 @@ func (s *Session) askHook(hook *sendhook.Hook, m *hookedSend) error {
 		return s.Context.Err()
 	}
 
-	s.HookMetrics.Add(rejection, err, time.Since(start))
-	if rejection != "" {
-		return &state.Refusal{Code: state.Forbidden, Message: rejection}
+	s.HookMetrics.Add(rejection.Message, err, time.Since(start))
+	if rejection.Message != "" {
+		return coded.New(coded.Forbidden, rejection)
 	}
 	if err == nil {
 		return nil
@@ -239,8 +240,8 @@ func (s *Session) isKeyUsed(f *wire.Send) (bool, error) {
 	switch {
 	case err != nil || result.Refusal == nil:
 		return false, err
-	case result.Refusal.Code == state.BacklogFull, result.Refusal.Code == state.Moved: // the client will try again
+	case result.Refusal.Code == coded.BacklogFull, result.Refusal.Code == coded.Moved: // the client will try again
 		return false, result.Refusal
 	}
-	return result.Refusal.Code == state.Conflict, nil
+	return result.Refusal.Code == coded.Conflict, nil
 }

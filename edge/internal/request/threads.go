@@ -13,9 +13,9 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/admission"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
@@ -61,7 +61,7 @@ func updateThread(ctx context.Context, s *Session, f *wire.UpdateThread) (wire.S
 		return nil, err
 	}
 	if len(views) == 0 {
-		return nil, refusalWith(state.NotFound, sentence.MessageNotFound(f.Root))
+		return nil, coded.New(coded.NotFound, sentence.MessageNotFound(f.Root))
 	}
 
 	isPartial := s.addOlderReplies(ctx, views)
@@ -91,7 +91,7 @@ func (s *Session) addOlderReplies(ctx context.Context, views []*logpb.ThreadView
 			root := logpb.ToID(v.GetRoot())
 			q := history.Query{Thread: root, Limit: 1, Member: s.User, CountReplies: true, Forward: true}
 			page, err := s.Region.History.Read(ctx, event.Conv(v.GetConv()), q)
-			var refused *state.Refusal // the thread is gone, for example
+			var refused *coded.Error // the thread is gone, for example
 			isPartial[i] = err != nil && !errors.As(err, &refused)
 			if err == nil && len(page.Threads) > 0 {
 				views[i] = page.Threads[0]
@@ -113,7 +113,7 @@ var threadSortKey = regexp.MustCompile(`^(\d{16}_.+_\d{16})?$`)
 // listThreads returns a page of the threads that the user follows.
 func listThreads(ctx context.Context, s *Session, f *wire.ListThreads) (wire.ServerFrame, error) {
 	if !threadSortKey.MatchString(f.After) {
-		return nil, refusal(state.BadRequest, "after: want the value of next from the previous page")
+		return nil, coded.Errorf(coded.BadRequest, "after: want the value of next from the previous page")
 	}
 
 	q := s.threadsQuery(f)

@@ -8,6 +8,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -67,7 +68,7 @@ func checkForwardInZone(ctx context.Context, s *Session, from, to event.Conv) er
 
 	isOutside := func(region string) bool { return !source.Allows(region) }
 	if target == nil || slices.ContainsFunc(target.GetRegions(), isOutside) {
-		return &state.Refusal{Code: state.Forbidden, Message: sentence.ZoneCannotForward(source.GetName())}
+		return coded.New(coded.Forbidden, sentence.ZoneCannotForward(source.GetName()))
 	}
 	return nil
 }

@@ -1,7 +1,6 @@
 package sendhook
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -83,7 +82,7 @@ type Question struct {
 }
 
 // Ask returns the sentence with which the hook rejects a message, or "" if it accepts it.
-func (h *Hook) Ask(ctx context.Context, q Question) (rejection string, err error) {
+func (h *Hook) Ask(ctx context.Context, q Question) (rejection sentence.Text, err error) {
 	rejection, err = h.post(ctx, q)
 	if ctx.Err() == nil { // a sender who disconnects says nothing about the hook
 		h.health.record(err)
@@ -92,14 +91,14 @@ func (h *Hook) Ask(ctx context.Context, q Question) (rejection string, err error
 }
 
 // post sends one request, and reads its verdict.
-func (h *Hook) post(ctx context.Context, q Question) (rejection string, err error) {
+func (h *Hook) post(ctx context.Context, q Question) (rejection sentence.Text, err error) {
 	body, err := h.encode(q)
 	if err != nil {
-		return "", err
+		return rejection, err
 	}
 	request, err := h.key.NewRequest(ctx, h.cfg.URL, "application/json", body, "")
 	if err != nil {
-		return "", err
+		return rejection, err
 	}
 
 	// This lets the transport repeat the request if the hook has just closed an idle connection. A nil header isn't
@@ -107,10 +106,10 @@ func (h *Hook) post(ctx context.Context, q Question) (rejection string, err erro
 	request.Header["Idempotency-Key"] = nil
 	response, err := h.client.Do(request)
 	if failure := (*url.Error)(nil); errors.As(err, &failure) {
-		return "", failure.Err // without the URL, which may contain a secret
+		return rejection, failure.Err // without the URL, which may contain a secret
 	}
 	if err != nil {
-		return "", err
+		return rejection, err
 	}
 	defer response.Body.Close()
 
@@ -151,34 +150,38 @@ func (h *Hook) reasonToWithhold(q Question) string {
 	return ""
 }
 
-func readVerdict(response *http.Response) (rejection string, err error) {
+func readVerdict(response *http.Response) (rejection sentence.Text, err error) {
 	switch response.StatusCode {
 	case http.StatusOK:
 	case http.StatusNoContent:
-		return "", nil
+		return rejection, nil
 	case http.StatusRequestEntityTooLarge: // as a failure, it would let a sender pad a message to avoid the check
 		return sentence.MessageTooLongToCheck, nil
 	default:
-		return "", responseError(fmt.Sprintf("status %d: want 200 or 204", response.StatusCode))
+		return rejection, responseError(fmt.Sprintf("status %d: want 200 or 204", response.StatusCode))
 	}
 
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	if err != nil {
-		return "", err
+		return rejection, err
 	}
 	var verdict struct {
 		Accept  *bool `json:"accept"`
 		Message any   `json:"message"`
 	}
 	if err := json.Unmarshal(body, &verdict); err != nil || verdict.Accept == nil {
-		return "", responseError(`invalid response: want {"accept": true}, or {"accept": false, "message": "..."}`)
+		return rejection, responseError(
+			`invalid response: want {"accept": true}, or {"accept": false, "message": "..."}`)
 	}
 
 	if *verdict.Accept {
-		return "", nil
+		return rejection, nil
 	}
 	message, _ := verdict.Message.(string)
-	return cmp.Or(asSentence(message), sentence.MessageRejected), nil
+	if line := asSentence(message); line != "" {
+		return sentence.Plain(line), nil
+	}
+	return sentence.MessageRejected, nil
 }
 
 // asSentence returns a text as one line of at most maxReasonRunes, without control characters.

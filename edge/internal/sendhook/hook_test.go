@@ -95,10 +95,10 @@ func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
 	}{
 		{status: 200, body: `{"accept":true,"text":"rewritten"}`},
 		{status: 200, body: `{"accept":false,"message":"No phone\nnumbers.\u001b"}`, rejection: "No phone numbers."},
-		{status: 200, body: `{"accept":false}`, rejection: sentence.MessageRejected},
-		{status: 200, body: `{"accept":false,"message":7}`, rejection: sentence.MessageRejected},
+		{status: 200, body: `{"accept":false}`, rejection: sentence.MessageRejected.Message},
+		{status: 200, body: `{"accept":false,"message":7}`, rejection: sentence.MessageRejected.Message},
 		{status: 200, body: `{"accept":false,"message":"` + long + `"}`, rejection: long[:2*499] + "…"},
-		{status: 413, body: `<h1>Too Large</h1>`, rejection: sentence.MessageTooLongToCheck},
+		{status: 413, body: `<h1>Too Large</h1>`, rejection: sentence.MessageTooLongToCheck.Message},
 		{status: 200, body: `{}`, failure: "invalid response"},
 		{status: 200, body: `<h1>Welcome</h1>`, failure: "invalid response"},
 		{status: 302, failure: "status 302"},
@@ -109,7 +109,7 @@ func TestOnlyAClearResponseIsAVerdict(t *testing.T) {
 			w.WriteHeader(c.status)
 			_, _ = io.WriteString(w, c.body)
 		}).Ask(t.Context(), question())
-		require.Equal(t, c.rejection, rejection, c.body)
+		require.Equal(t, c.rejection, rejection.Message, c.body)
 		if c.failure == "" {
 			require.NoError(t, err, c.body)
 		} else {
@@ -165,7 +165,7 @@ func TestManualStatesTheLargestRequest(t *testing.T) {
 }
 
 func TestResponseCountsEvenIfTheHookClosesWithoutReading(t *testing.T) {
-	for response, want := range map[string]string{"HTTP/1.0 413 Too Large\r\n\r\n": sentence.MessageTooLongToCheck, "": ""} {
+	for response, want := range map[string]string{"HTTP/1.0 413 Too Large\r\n\r\n": sentence.MessageTooLongToCheck.Message, "": ""} {
 		hook := newHook(t, func(w http.ResponseWriter, _ *http.Request) {
 			conn, _, _ := http.NewResponseController(w).Hijack()
 			_, _ = io.WriteString(conn, response)
@@ -173,7 +173,7 @@ func TestResponseCountsEvenIfTheHookClosesWithoutReading(t *testing.T) {
 		})
 		for range 30 { // the response races with the failing write
 			rejection, err := hook.Ask(t.Context(), largestQuestion())
-			require.Equal(t, want, rejection, err)
+			require.Equal(t, want, rejection.Message, err)
 			require.Equal(t, want == "", err != nil, err)
 			require.False(t, os.IsTimeout(err))
 		}

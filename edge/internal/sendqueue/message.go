@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/edge/internal/limits"
 	"github.com/parley-chat/parley/edge/internal/policy"
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -87,26 +86,12 @@ func (m *Message) Text() []byte {
 		case m.Effect != nil:
 			m.text = wire.AppendServer(nil, &wire.Event{Event: m.Event, Effect: m.Effect})
 		case m.Frame != nil:
-			m.text = wire.AppendServer(make([]byte, 0, smallFrameBytes), withTextID(m.Frame))
+			m.text = wire.AppendServer(make([]byte, 0, smallFrameBytes), m.Frame)
 		case m.Event != nil:
 			m.text = wire.AppendEvent(make([]byte, 0, m.Event.Size()), m.Event)
 		}
 	})
 	return m.text
-}
-
-// withTextID returns a frame for a client. An error that is a declared sentence gets its text ID and arguments.
-func withTextID(f wire.ServerFrame) wire.ServerFrame {
-	e, isError := f.(*wire.Error)
-	if !isError || e.TextID != "" {
-		return f
-	}
-
-	id, args := sentence.Identify(e.Message)
-	identified := *e // sessions may share it
-	identified.TextID = id
-	identified.TextArgs = wire.NewTextArgs(args)
-	return &identified
 }
 
 // Binary returns the message as protobuf, or nil for a frame that this version does not know.

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/internal/connection"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/edge/wire"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -199,7 +200,7 @@ func (v *Validity) Latest() (Lifetime, error) {
 	v.registry.mu.Lock()
 	defer v.registry.mu.Unlock()
 	if len(v.tokens) == 0 {
-		return Lifetime{}, &state.Refusal{Code: wire.CodeUnauthenticated, Message: "token: expired or revoked"}
+		return Lifetime{}, coded.Errorf(coded.Unauthenticated, "token: expired or revoked")
 	}
 	return v.tokens[len(v.tokens)-1], nil
 }

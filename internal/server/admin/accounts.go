@@ -5,8 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -61,7 +60,7 @@ func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, er
 	}
 	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
 	if errors.Is(err, accounts.ErrReadOnly) {
-		err = problem.Errorf(wire.CodeUnavailable,
+		err = coded.Errorf(coded.Unavailable,
 			"The home region of %s is unavailable. Try again when it's back.", l.User)
 	}
 	return link, err
@@ -79,10 +78,10 @@ func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Lo
 	l, err := b.Region.Logins.Latest(ctx, user)
 	switch {
 	case errors.Is(err, accounts.ErrNoAccount):
-		return nil, problem.Errorf(wire.CodeNotFound,
+		return nil, coded.Errorf(coded.NotFound,
 			"%s has no built-in account, so there's no password to reset.", user)
 	case err == nil && l.IsDeactivated:
-		return nil, problem.Errorf(wire.CodeConflict, "%s is deactivated. Reactivate them first.", user)
+		return nil, coded.Errorf(coded.Conflict, "%s is deactivated. Reactivate them first.", user)
 	}
 	return l, err
 }
@@ -101,9 +100,9 @@ func (b *Backend) sendReset(ctx context.Context, req userRequest) (none struct{}
 	case err != nil:
 		return none, err
 	case !b.SignIn.SendsMail():
-		return none, problem.Errorf(wire.CodeConflict, "Email isn't set up on this server. %s", remedy)
+		return none, coded.Errorf(coded.Conflict, "Email isn't set up on this server. %s", remedy)
 	case l.Email == "":
-		return none, problem.Errorf(wire.CodeConflict, "%s has no confirmed email address. %s", req.User, remedy)
+		return none, coded.Errorf(coded.Conflict, "%s has no confirmed email address. %s", req.User, remedy)
 	default:
 		return none, b.SignIn.MailResetLink(ctx, l)
 	}

@@ -7,8 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -63,7 +62,7 @@ func (b *Backend) ServeAdministrator(w http.ResponseWriter, r *http.Request, use
 
 	i := slices.IndexFunc(routes, func(rt route) bool { return rt.path == path })
 	if i < 0 {
-		fail(w, r, problem.Errorf(wire.CodeNotFound, "unknown path: see GET /v1/openapi.json"))
+		fail(w, r, coded.Errorf(coded.NotFound, "unknown path: see GET /v1/openapi.json"))
 		return
 	}
 
@@ -96,7 +95,7 @@ func (b *Backend) checkAdministrator(ctx context.Context, user string) error {
 		return fmt.Errorf("look up your role: %w", err)
 	}
 	if !isAdministrator {
-		return problem.Errorf(wire.CodeForbidden, "Only administrators can do this.")
+		return coded.Errorf(coded.Forbidden, "Only administrators can do this.")
 	}
 	return nil
 }

@@ -11,8 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -124,7 +123,7 @@ func (b *Backend) serveAudited(
 ) {
 	c, id, began := callerOf(r.Context()), rand.Text()[:16], b.Now()
 	if c.isAdministrator && len(request) > maxAudited { // the entry might leave out what matters
-		fail(w, r, problem.Errorf(wire.CodeTooLarge, "body: want at most %d bytes", maxAudited))
+		fail(w, r, coded.Errorf(coded.TooLarge, "body: want at most %d bytes", maxAudited))
 		return
 	}
 

@@ -5,9 +5,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -80,7 +80,7 @@ func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err e
 		return none, err
 	}
 	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
-		return none, problem.Errorf(wire.CodeNotFound, "There is no user named %s.", req.User)
+		return none, coded.Errorf(coded.NotFound, "There is no user named %s.", req.User)
 	}
 	return none, b.Region.Rooms.Ban(ctx, conv, req.User, req.KeepInvitations)
 }

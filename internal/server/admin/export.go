@@ -7,10 +7,10 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/edge"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/storage"
 )
 
@@ -84,7 +84,7 @@ func (b *Backend) serveAdministratorsExport(w http.ResponseWriter, r *http.Reque
 
 	w = edge.StopWhen(w, func() bool {
 		err := b.checkAdministrator(r.Context(), callerOf(r.Context()).name)
-		return err != nil && problem.Of(err).Code == wire.CodeForbidden // an outage doesn't end it
+		return err != nil && coded.CodeOf(err) == coded.Forbidden // an outage doesn't end it
 	})
 	serve := func(w http.ResponseWriter, r *http.Request) { exportRoute.serve(b, w, r, body) }
 	logCommand(b.Logger, http.HandlerFunc(serve), w, r, body)
@@ -93,7 +93,6 @@ func (b *Backend) serveAdministratorsExport(w http.ResponseWriter, r *http.Reque
 // ServeOwnExport sends an authenticated user the archive of their own data.
 func (b *Backend) ServeOwnExport(w http.ResponseWriter, r *http.Request, user string) {
 	if err := b.exporter.Send(w, r, exporter.Request{User: user}, exporter.Recipient{User: user}); err != nil {
-		p := problem.Of(err)
-		edge.WriteError(w, &wire.Error{Code: p.Code, Message: p.Message})
+		edge.WriteError(w, problem.Of(err))
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -63,13 +63,13 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 	case !c.isAdministrator:
 		return nil
 	case rt.limits == operatorsOnly:
-		return problem.Errorf(wire.CodeForbidden, "Only operators can do this, with parley admin.")
+		return coded.Errorf(coded.Forbidden, "Only operators can do this, with parley admin.")
 	case t.User != "" && !rt.limits.has(userLimits):
 		return errors.New(`unknown field "user"`)
 	case t.Room != "" && !rt.limits.has(roomLimits):
 		return errors.New(`unknown field "room"`)
 	case rt.limits.has(notSelf) && t.User == c.name && !rt.guard(body):
-		return problem.Errorf(wire.CodeForbidden, "You can't do this to your own account. Ask another administrator.")
+		return coded.Errorf(coded.Forbidden, "You can't do this to your own account. Ask another administrator.")
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -108,7 +108,7 @@ func (b *Backend) checkNotAdministrator(ctx context.Context, user string) error 
 	}
 	switch {
 	case isAdministrator:
-		return problem.Errorf(wire.CodeForbidden, "Only an operator can do this to an administrator's account.")
+		return coded.Errorf(coded.Forbidden, "Only an operator can do this to an administrator's account.")
 	case errors.Is(err, accounts.ErrNoAccount):
 		return nil
 	}

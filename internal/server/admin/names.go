@@ -4,8 +4,7 @@ import (
 	"context"
 	"net/http"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 // These are headers, not fields, because they apply to all routes.
@@ -31,6 +30,6 @@ func (b *Backend) checkSpelling(r *http.Request, body []byte) error {
 	if err != nil || user == typed {
 		return err
 	}
-	return problem.Errorf(wire.CodeNotFound,
+	return coded.Errorf(coded.NotFound,
 		"user: no user is named %s: did you mean %s? For someone who hasn't signed in yet, add --exact", typed, user)
 }

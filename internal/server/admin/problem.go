@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/edge"
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/feature"
 )
 
@@ -18,7 +18,7 @@ func fail(w http.ResponseWriter, r *http.Request, err error) {
 
 // failWithStatus is fail with the status that an operator gets.
 func failWithStatus(w http.ResponseWriter, r *http.Request, err error, status int) {
-	if problem.IsUnfinalized(err) {
+	if coded.CodeOf(err) == coded.Unsupported {
 		err = fmt.Errorf("%w: see parley admin finalize-upgrade", err)
 	}
 	p := problem.Of(err)
@@ -26,7 +26,7 @@ func failWithStatus(w http.ResponseWriter, r *http.Request, err error, status in
 		if missing, ok := errors.AsType[*feature.Error](err); ok { // an administrator can't finalize an upgrade
 			p.Message = missing.Sentence()
 		}
-		edge.WriteError(w, &wire.Error{Code: p.Code, Message: p.Message})
+		edge.WriteError(w, p)
 	} else {
 		http.Error(w, p.Message, status)
 	}

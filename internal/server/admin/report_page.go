@@ -15,9 +15,8 @@ import (
 
 	"github.com/parley-chat/parley/cluster/latency/latencypb"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/slo/sloreport"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -106,7 +105,7 @@ func (p *reportPage) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	html, err := p.get(r.Context(), period)
 	if err != nil {
 		h.Set("Retry-After", "60")
-		failWithStatus(w, r, problem.Errorf(wire.CodeUnavailable, "%v", err), http.StatusServiceUnavailable)
+		failWithStatus(w, r, coded.Errorf(coded.Unavailable, "%v", err), http.StatusServiceUnavailable)
 		return
 	}
 	h.Set("Content-Type", "text/html; charset=utf-8")

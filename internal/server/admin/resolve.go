@@ -6,9 +6,9 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/shard"
@@ -75,7 +75,7 @@ func (b *Backend) resolve(ctx context.Context, req resolveRequest) (none struct{
 	case err != nil:
 		return none, err
 	case len(found) == 0:
-		return none, problem.Errorf(wire.CodeNotFound, "This report doesn't exist.")
+		return none, coded.Errorf(coded.NotFound, "This report doesn't exist.")
 	case req.Outcome == outcomeDeleted:
 		return b.deleteMessage(ctx, messageRequest{conv.String(), found[0].GetReport().GetMessage()})
 	}

@@ -7,9 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -184,12 +183,12 @@ func (b *Backend) setRetention(ctx context.Context, req SetRetentionRequest) (re
 		return result, fmt.Errorf("%w: room %s may be in %s, which isn't responding",
 			shard.ErrUnavailable, req.Room, result.Pending[0].Region)
 	case req.Room != "" && !exists:
-		return result, problem.Errorf(wire.CodeNotFound,
+		return result, coded.Errorf(coded.NotFound,
 			"This room doesn't exist, or it's pinned to a zone that this region isn't in.")
 	case req.DryRun:
 		return result, nil
 	case result.Days > 0 && !req.Confirm:
-		return result, problem.Errorf(wire.CodeConflict,
+		return result, coded.Errorf(coded.Conflict,
 			"This permanently deletes old messages and their files (at least %d now). Confirm to continue.",
 			result.Messages)
 	}

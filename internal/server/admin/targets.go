@@ -12,8 +12,8 @@ import (
 
 	"golang.org/x/sync/singleflight"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // TargetsPath serves Prometheus's HTTP service discovery. It needs no credential, so no command may have this path.
@@ -96,9 +96,9 @@ func (b *Backend) unlistFormerVoter(ctx context.Context, node string) error {
 		return nil
 	}
 
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	err := b.Unlist(ctx, node)
-	isNotListed := errors.As(err, &refusal) && refusal.Code == state.NotFound
+	isNotListed := errors.As(err, &refusal) && refusal.Code == coded.NotFound
 	if err == nil || isNotListed {
 		return nil
 	}

@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/homes"
@@ -81,7 +81,7 @@ func (f *Follower) Move(ctx context.Context, user, to string) error {
 		return err
 	}
 	if r == nil {
-		return problem.Errorf(wire.CodeConflict,
+		return coded.Errorf(coded.Conflict,
 			"%s wouldn't move from %s to %.70q now: list the users again", user, f.RegionName, to)
 	}
 

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 )
 
@@ -67,7 +67,7 @@ func (c Call[H, Request, Response]) In(ctx context.Context, h H, region string, 
 	case err != nil:
 		return resp, err
 	case reply.GetCode() != "":
-		return resp, &problem.Error{Code: reply.GetCode(), Message: reply.GetMessage()}
+		return resp, coded.Decode(coded.Code(reply.GetCode()), reply.GetMessage(), reply.GetDetail())
 	default:
 		err = json.Unmarshal(reply.GetJson(), &resp)
 		return resp, err

@@ -4,8 +4,8 @@ import (
 	"context"
 	"log/slog"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -38,7 +38,7 @@ func (h *Host) HomeOf(ctx context.Context, user string) (string, error) {
 	}
 	home, err := h.Region.Homes.Home(ctx, user)
 	if err == nil && home == "" {
-		err = problem.Errorf(wire.CodeNotFound, "user %s is not registered", user)
+		err = coded.Errorf(coded.NotFound, "user %s is not registered", user)
 	}
 	return home, err
 }

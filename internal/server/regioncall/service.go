@@ -55,7 +55,7 @@ func (s *Service) Call(ctx context.Context, q *adminpb.CallRequest) (*adminpb.Ca
 	response, err := serve(context.WithValue(ctx, askingRegionKey{}, q.GetRegion()), q.GetJson())
 	if err != nil {
 		p := problem.Of(err)
-		return &adminpb.CallReply{Code: p.Code, Message: p.Message}, nil
+		return &adminpb.CallReply{Code: string(p.Code), Message: p.Message, Detail: p.Detail()}, nil
 	}
 	return &adminpb.CallReply{Json: response}, nil
 }

@@ -8,8 +8,8 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 )
@@ -72,7 +72,7 @@ func TestStandbyCopiesFromAnotherReplicaWhileEditsWait(t *testing.T) {
 
 		deletion := &event.Event{Conv: tea.id, From: "ann", Key: "early", Kind: event.KindDelete, Ref: byAnn[1]}
 		_, err := w.bb.ShardOf(tea.id).Execute(w.ctx, &logpb.Command{PostEvent: logpb.FromEvent(deletion)})
-		requireRefused(t, state.NotBackfilled, err)
+		requireRefused(t, coded.NotBackfilled, err)
 
 		ann := w.bb.user("ann")
 		edited := make(chan error)

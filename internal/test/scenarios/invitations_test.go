@@ -7,8 +7,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
@@ -57,18 +57,18 @@ func TestInvitationsCountUsersOfAllRegions(t *testing.T) {
 	run(t, worldtest.Config{}, func(t *testing.T, w *world) {
 		aa, bb, cc := w.aa, w.bb, w.cc
 		tea := w.open("ann")
-		requireRefused(t, state.NotFound, invitation{tea, "secret"}.try(bb, joins(bb, "ben")))
+		requireRefused(t, coded.NotFound, invitation{tea, "secret"}.try(bb, joins(bb, "ben")))
 		i := aa.invite(tea, "ann", "secret", 2)
 		require.NoError(t, i.try(bb, joins(bb, "ben")))
 		require.NoError(t, i.try(bb, joins(bb, "ben")), "a repeated request is not a second use")
 		require.NoError(t, i.try(cc, joins(cc, "cid")))
-		requireRefused(t, state.NotFound, i.try(cc, joins(cc, "cem")))
+		requireRefused(t, coded.NotFound, i.try(cc, joins(cc, "cem")))
 		bb.waitForRole(tea, "ben", event.RoleMember)
 		all, unreachable, err := bb.Invitations.List(w.ctx, tea.id)
 		require.NoError(t, err)
 		require.Empty(t, unreachable)
 		require.EqualValues(t, 2, all["aa"][0].GetUsed())
-		requireRefused(t, state.Forbidden, i.revoke(bb, "ben"))
+		requireRefused(t, coded.Forbidden, i.revoke(bb, "ben"))
 		require.NoError(t, i.revoke(aa, "ann"))
 
 		aa.stop()
@@ -94,7 +94,7 @@ func TestInvitationKeepsItsNumberOfUsesAcrossACut(t *testing.T) {
 		w.Heal()
 		require.NoError(t, i.join(w.cc, "cid"))
 		for _, s := range w.sites {
-			requireRefused(t, state.NotFound, i.try(s, joins(s, "late-"+s.Name())))
+			requireRefused(t, coded.NotFound, i.try(s, joins(s, "late-"+s.Name())))
 			s.waitForRole(tea, "cid", event.RoleMember)
 			w.Eventually(s.Name()+" has three members", func() bool { return s.view(tea.id).MemberCount == 3 })
 		}
@@ -120,16 +120,16 @@ func TestInvitationsMoveWithTheirCreator(t *testing.T) {
 		aa.execute(tea, &logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: half, To: "bb"}})
 		require.NoError(t, halfMoved.revoke(cc, "ann"))
 		aa.rehome("ann", "bb")
-		requireRefused(t, state.NotFound, halfMoved.join(cc, "c9"))
+		requireRefused(t, coded.NotFound, halfMoved.join(cc, "c9"))
 
 		aa.stop()
 		require.NoError(t, counted.join(cc, "c3"), "the region in its token is down")
 		require.NoError(t, revoked.revoke(cc, "ann"))
 		aa.start()
 		bb.rehome("ann", "aa")
-		requireRefused(t, state.NotFound, revoked.join(cc, "c9"))
+		requireRefused(t, coded.NotFound, revoked.join(cc, "c9"))
 		require.NoError(t, counted.join(bb, "b4"))
-		requireRefused(t, state.NotFound, counted.join(cc, "c5"))
+		requireRefused(t, coded.NotFound, counted.join(cc, "c5"))
 	})
 }
 
@@ -145,6 +145,6 @@ func TestWithdrawalNeedsTheRegionThatHasTheInvitation(t *testing.T) {
 		require.ErrorIs(t, i.try(w.aa, &logpb.InvitationChange{WithdrawnBy: "ann"}), shard.ErrUnavailable)
 		w.bb.start()
 		require.NoError(t, i.revoke(w.aa, "ben"))
-		requireRefused(t, state.NotFound, i.join(w.aa, "a2"))
+		requireRefused(t, coded.NotFound, i.join(w.aa, "a2"))
 	})
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -98,7 +99,7 @@ func TestNobodyCreatesABotUnderThePrefixOfPeople(t *testing.T) {
 
 		bot := &logpb.Bot{User: "customer:19", Hash: make([]byte, 32)}
 		_, err = w.aa.UserShard("customer").Execute(w.ctx, &logpb.Command{PutBot: bot})
-		requireRefused(t, state.Forbidden, err)
+		requireRefused(t, coded.Forbidden, err)
 
 		require.True(t, w.aa.accepts(earlier))
 		require.True(t, w.bb.accepts(w.bb.createBot("customer:17", "ci")))

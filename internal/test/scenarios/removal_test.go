@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/purgetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
@@ -145,7 +145,7 @@ func TestRemovedRegionLeavesNothingBehind(t *testing.T) {
 
 		w.unlink(aa, cc)
 		require.NoError(t, i.join(cc, "c1"), "a repeated request, now without a link to the region in the token")
-		requireRefused(t, state.NotFound, i.join(cc, "c2"))
+		requireRefused(t, coded.NotFound, i.join(cc, "c2"))
 	})
 }
 

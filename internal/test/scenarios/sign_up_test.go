@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -186,7 +187,7 @@ func TestOnlyRegistrationCreatesUsers(t *testing.T) {
 		require.ErrorIs(t, err, signup.ErrNotRegistered)
 		require.ErrorIs(t, aa.Bindings.Bind(w.ctx, "dan", issuer, "2"), signup.ErrNotRegistered)
 		_, err = aa.Homes.ResolveMembers(w.ctx, []string{"dan"}, "")
-		requireRefused(t, state.NotFound, err)
+		requireRefused(t, coded.NotFound, err)
 
 		// The log refuses a request that was checked before the change.
 		_, err = aa.Homes.AssignHome(w.ctx, "dan", "bb")

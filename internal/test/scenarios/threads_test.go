@@ -6,7 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
@@ -67,7 +67,7 @@ func TestThreadBeginsBeforeTheReplica(t *testing.T) {
 			require.Equal(t, "edited before", page.Events[0].Text)
 		}
 		_, err := bb.History.Page(w.ctx, tea.id, history.Query{Messages: []event.ID{young}, Member: "stranger"})
-		require.ErrorAs(t, err, new(*state.Refusal))
+		require.ErrorAs(t, err, new(*coded.Error))
 
 		aa.stop()
 		texts, replies := bb.thread(tea, history.Query{Thread: young, Limit: 10})

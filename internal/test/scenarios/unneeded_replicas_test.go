@@ -14,9 +14,9 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/replicas"
@@ -268,7 +268,7 @@ func TestReturningMemberGetsTheWholeHistory(t *testing.T) {
 
 				w.bb.remove(tea, "ben", "ben")
 				_, err := w.bb.ShardOf(tea.id).Execute(w.ctx, &logpb.Command{DropReplica: drop})
-				requireRefused(t, state.Conflict, err)
+				requireRefused(t, coded.Conflict, err)
 			})
 		})
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -94,7 +95,7 @@ func (tr *traces) setUpAccount() {
 	tr.inHerShard(&logpb.Command{PutErrand: &logpb.Errand{Command: &logpb.Command{PutErasure: erasure}}})
 	taken := &logpb.Reservation{User: azalea, Claim: []byte{1}, Region: "aa"}
 	_, err := aa.UserShard(azalea).Execute(ctx, &logpb.Command{ReserveName: taken, RequestId: []byte("retried")})
-	requireRefused(t, state.Conflict, err)
+	requireRefused(t, coded.Conflict, err)
 	tr.noteFilled()
 }
 

@@ -22,8 +22,8 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -296,9 +296,9 @@ func whenAvailable[T any](w *world, call func() (T, error)) (result T, err error
 }
 
 // requireRefused checks that a region has refused a request with a code.
-func requireRefused(t *testing.T, code state.Code, err error) {
+func requireRefused(t *testing.T, code coded.Code, err error) {
 	t.Helper()
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	require.ErrorAs(t, err, &refusal)
 	require.Equal(t, code, refusal.Code)
 }

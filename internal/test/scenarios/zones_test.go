@@ -10,8 +10,8 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/test/purgetest"
 	"github.com/parley-chat/parley/internal/test/worldtest"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
@@ -136,7 +136,7 @@ func TestRegionThatARoomDoesNotListGetsNothingOfIt(t *testing.T) {
 			"ann is in room "+conv.String()+" of zone ab (aa, bb): choose one of those regions")
 
 		err = w.aa.invite(pinned, "ann", "s", 1).join(w.cc, "cid")
-		require.ErrorAs(t, err, new(*state.Refusal))
+		require.ErrorAs(t, err, new(*coded.Error))
 		require.ErrorContains(t, err, "cid can't join this room. It's stored only in the ab zone")
 
 		aa := w.bb.linkTo("aa")
@@ -188,7 +188,7 @@ func TestInvitationDoesNotFollowItsCreatorOutOfTheZone(t *testing.T) {
 		pinned := w.pin("ann")
 		i := w.aa.invite(pinned, "ann", "s", 1)
 		w.forceAnnOutOfTheZone()
-		requireRefused(t, state.NotFound, i.join(w.aa, "amy"))
+		requireRefused(t, coded.NotFound, i.join(w.aa, "amy"))
 		w.cc.requireNoTrace(pinned)
 	})
 }

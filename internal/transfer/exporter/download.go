@@ -5,9 +5,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 const (
@@ -26,7 +25,7 @@ func (ex *Exporter) Send(w http.ResponseWriter, r *http.Request, req Request, to
 			slots = ex.administratorsExports
 		}
 		if slots.TryAcquire(to.User) != nil {
-			return problem.Errorf(wire.CodeRateLimited, "%s", sentence.ExportRunning)
+			return coded.New(coded.RateLimited, sentence.ExportRunning)
 		}
 		defer slots.Release(to.User)
 	}

@@ -7,10 +7,9 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -42,5 +41,5 @@ func TestEachPersonHasOneExportAtATime(t *testing.T) {
 	require.NoError(t, ex.ownExports.TryAcquire("bob"))
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/export", http.NoBody)
 	err := ex.Send(httptest.NewRecorder(), r, Request{User: "bob"}, Recipient{User: "bob"})
-	require.Equal(t, wire.CodeRateLimited, problem.CodeOf(err))
+	require.Equal(t, coded.RateLimited, coded.CodeOf(err))
 }

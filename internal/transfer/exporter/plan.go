@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -124,7 +124,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 	case len(found) == 0:
 		return problem.NoRoom(x.RegionName)
 	case !x.to.mayRead(found[0]):
-		return problem.Errorf(wire.CodeForbidden,
+		return coded.Errorf(coded.Forbidden,
 			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")
 	}
 
@@ -194,11 +194,11 @@ func (to Recipient) mayRead(replicas []replica) bool {
 func (x *export) checkZone(zone *logpb.Zone) error {
 	switch {
 	case x.to.User == "" && !x.to.place.MayHold(zone):
-		return problem.Errorf(wire.CodeForbidden, "Rooms that are pinned to the %s zone are exported only if "+
+		return coded.Errorf(coded.Forbidden, "Rooms that are pinned to the %s zone are exported only if "+
 			"--zone declares that the archive is stored within %s.",
 			zone.GetName(), strings.Join(zone.GetRegions(), ", "))
 	case x.to.User != "" && !x.Region.Zones.MayHold(x.to.home, zone):
-		return problem.Errorf(wire.CodeForbidden,
+		return coded.Errorf(coded.Forbidden,
 			"Rooms that are pinned to the %s zone can't be exported by users of %s.", zone.GetName(), x.to.home)
 	}
 	return nil

@@ -5,10 +5,10 @@ import (
 	"context"
 	"slices"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -165,7 +165,7 @@ func (ex *Exporter) replicaForAskingRegion(ctx context.Context, conv event.Conv)
 		return nil, err
 	}
 	if asking := regioncall.AskingRegion(ctx); v == nil || !ex.Region.Zones.MayHold(asking, v.Zone) {
-		return nil, problem.Errorf(wire.CodeNotFound, "%s has no replica for %s", ex.RegionName, asking)
+		return nil, coded.Errorf(coded.NotFound, "%s has no replica for %s", ex.RegionName, asking)
 	}
 	return v, nil
 }

@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -166,8 +166,8 @@ func (im *Importer) writeHistory(ctx context.Context, encoded []byte) (none stru
 		return none, err
 	}
 	result, err := im.Region.ShardOf(conv).Execute(ctx, &logpb.Command{ImportHistory: x})
-	if r := result.Refusal; r != nil && r.Code == state.BacklogFull {
-		err = problem.Errorf(wire.CodeUnavailable, "%s", r.Message)
+	if r := result.Refusal; r != nil && r.Code == coded.BacklogFull {
+		err = coded.Errorf(coded.Unavailable, "%s", r.Message)
 	}
 	return none, err
 }
@@ -201,7 +201,7 @@ func (s *Session) Upload(
 
 func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, error) {
 	if im.Files == nil {
-		return p.File, problem.Errorf(wire.CodeForbidden, "File storage is off.")
+		return p.File, coded.Errorf(coded.Forbidden, "File storage is off.")
 	}
 
 	uploads, u, err := im.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
@@ -217,7 +217,7 @@ func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, e
 		u, err = uploads.Finish(ctx, p.User, u.File.ID)
 	}
 	if errors.Is(err, files.ErrRefused) {
-		err = problem.Errorf(wire.CodeForbidden, "%v", err)
+		err = coded.Errorf(coded.Forbidden, "%v", err)
 	}
 	return u.File, err
 }

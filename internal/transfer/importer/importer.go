@@ -8,9 +8,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 )
 
@@ -88,7 +88,7 @@ func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool)
 
 func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) (json.RawMessage, error) {
 	if effect, isKnown := stepEffects[line.Step]; !isKnown || (isDryRun && effect == writes) {
-		return nil, problem.Errorf(wire.CodeUnsupported, "step %.40q: not supported in this import", line.Step)
+		return nil, coded.Errorf(coded.Unsupported, "step %.40q: not supported in this import", line.Step)
 	}
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()

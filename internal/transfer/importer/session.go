@@ -8,9 +8,8 @@ import (
 	"io"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
 )
 
@@ -87,7 +86,7 @@ func (s *Session) exchange(step, region string, req any) (json.RawMessage, error
 	case err != nil:
 		return nil, fmt.Errorf("lost the connection to the node: %w", err)
 	case answer.Code != "":
-		return nil, &problem.Error{Code: answer.Code, Message: answer.Message}
+		return nil, coded.Errorf(answer.Code, "%s", answer.Message)
 	case answer.Error != "":
 		return nil, errors.New(answer.Error)
 	}
@@ -109,7 +108,7 @@ func take[Request, Response any](
 			return resp, err
 		}
 
-		if problem.CodeOf(err) != wire.CodeUnavailable {
+		if coded.CodeOf(err) != coded.Unavailable {
 			return resp, err
 		}
 		if s.OnWait != nil {

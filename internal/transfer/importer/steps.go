@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 const (
@@ -30,7 +31,7 @@ type stepLine struct {
 
 type stepAnswer struct {
 	Response json.RawMessage `json:"response,omitempty"`
-	Code     string          `json:"code,omitempty"` // if the step has failed
+	Code     coded.Code      `json:"code,omitempty"` // if the step has failed
 	Message  string          `json:"message,omitempty"`
 	Error    string          `json:"error,omitempty"` // if the import has failed
 }

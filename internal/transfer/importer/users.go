@@ -10,9 +10,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -123,7 +122,7 @@ func (im *Importer) findImportedUser(ctx context.Context, u User) (found FoundUs
 	if creator, err := im.Region.UserShard(u.Name).CreatorOf(ctx, u.Name); err != nil {
 		return found, err
 	} else if creator != "" {
-		return found, problem.Errorf(wire.CodeBadRequest,
+		return found, coded.Errorf(coded.BadRequest,
 			"user: %s is a bot, or has never signed in: want a person, or a new name without a colon", u.Name)
 	}
 
@@ -155,7 +154,7 @@ func (im *Importer) addImportedUser(ctx context.Context, u User) (home string, _
 	switch earlier := found.User; {
 	case err != nil:
 	case earlier != "" && earlier != u.Name:
-		err = problem.Errorf(wire.CodeConflict, "%s was imported as %s", u.Source, earlier)
+		err = coded.Errorf(coded.Conflict, "%s was imported as %s", u.Source, earlier)
 	case earlier == "" && u.Exists:
 		if err = logins.MarkImported(ctx, u.Name, u.Source); errors.Is(err, accounts.ErrDeactivated) {
 			err = nil

@@ -13,9 +13,8 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/importer"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -112,7 +111,7 @@ func (s *fileSources) upload(
 	}
 
 	file, err = api.Upload(ctx, region, user, file, content)
-	if problem.CodeOf(err) == wire.CodeForbidden {
+	if coded.CodeOf(err) == coded.Forbidden {
 		return file, reason("files that this server refuses: " + strings.TrimPrefix(err.Error(), "file refused: "))
 	}
 	return file, err

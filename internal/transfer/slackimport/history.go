@@ -9,10 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/text/markdown/emoji"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -60,9 +59,9 @@ func (r *run) importSeries(
 
 		r.setDone(c, done)
 		err = r.newWriter(c, d, members).writeAll(ctx)
-		switch problem.CodeOf(err) {
-		case wire.CodeConflict, wire.CodeNotFound:
-		case wire.CodeForbidden:
+		switch coded.CodeOf(err) {
+		case coded.Conflict, coded.NotFound:
+		case coded.Forbidden:
 			r.report.skip(blocked, r.labelOf(c))
 			return nil, nil
 		default:

@@ -11,9 +11,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/parley-chat/parley/edge/wire"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/text/markdown/slack"
+	"github.com/parley-chat/parley/internal/util/coded"
 )
 
 // A link to a message needs the ID that the message gets when it is written. So a conversation pauses at a link to a
@@ -125,7 +124,7 @@ func (w *writer) relink(ctx context.Context, m *slackMessage, link string) (stri
 
 	for conv, region := range c.rooms {
 		found, err := w.api.FindMessage(ctx, region, conv, c.keyOf(ts), ts.millis())
-		if code := problem.CodeOf(err); err != nil && code != wire.CodeUnsupported && code != wire.CodeNotFound {
+		if code := coded.CodeOf(err); err != nil && code != coded.Unsupported && code != coded.NotFound {
 			return link, err
 		}
 		if found.Thread != "" {

@@ -9,6 +9,7 @@
 package logpb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -3359,6 +3360,7 @@ type Outcome struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Code          string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
 	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	Detail        *codedpb.Detail        `protobuf:"bytes,5000,opt,name=detail,proto3" json:"detail,omitempty"` // from version 11 on
 	Origin        string                 `protobuf:"bytes,3,opt,name=origin,proto3" json:"origin,omitempty"`
 	Seq           uint64                 `protobuf:"varint,4,opt,name=seq,proto3" json:"seq,omitempty"`
 	Ts            int64                  `protobuf:"varint,5,opt,name=ts,proto3" json:"ts,omitempty"`
@@ -3412,6 +3414,13 @@ func (x *Outcome) GetMessage() string {
 		return x.Message
 	}
 	return ""
+}
+
+func (x *Outcome) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
 }
 
 func (x *Outcome) GetOrigin() string {
@@ -8902,7 +8911,7 @@ var File_region_commitlog_logpb_log_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\n" +
-	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xd1\x05\n" +
+	" region/commitlog/logpb/log.proto\x12\rparley.log.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a#region/commitlog/logpb/access.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a%region/commitlog/logpb/decision.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a#region/commitlog/logpb/fields.proto\x1a#region/commitlog/logpb/import.proto\x1a\"region/commitlog/logpb/login.proto\x1a)region/commitlog/logpb/measurements.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a!region/commitlog/logpb/zone.proto\"\xd1\x05\n" +
 	"\x05Event\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x16\n" +
 	"\x06origin\x18\x02 \x01(\tR\x06origin\x12\x10\n" +
@@ -9274,10 +9283,11 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x02ts\x18\xb1\x04 \x01(\x03R\x02ts\x120\n" +
 	"\x13creator_deactivated\x18\xb4\x06 \x01(\x03R\x12creatorDeactivated\x121\n" +
 	"\awarrant\x18\x92\x13 \x01(\v2\x16.parley.log.v1.WarrantR\awarrant\x12\x1d\n" +
-	"\tsuspended\x18\xe2\x13 \x01(\bR\tsuspended\"\xc1\x01\n" +
+	"\tsuspended\x18\xe2\x13 \x01(\bR\tsuspended\"\xf3\x01\n" +
 	"\aOutcome\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\x12\x16\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\x120\n" +
+	"\x06detail\x18\x88' \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\x12\x16\n" +
 	"\x06origin\x18\x03 \x01(\tR\x06origin\x12\x10\n" +
 	"\x03seq\x18\x04 \x01(\x04R\x03seq\x12\x0e\n" +
 	"\x02ts\x18\x05 \x01(\x03R\x02ts\x12\f\n" +
@@ -9825,7 +9835,7 @@ const file_region_commitlog_logpb_log_proto_rawDesc = "" +
 	"\x12EARLY_RECORDS_DONE\x10\x02\x12\x10\n" +
 	"\fCONVERSATION\x10\x03\x12\x15\n" +
 	"\x11CONVERSATION_DONE\x10\x04\x12\x10\n" +
-	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\rb\x06proto3"
+	"\fLATE_RECORDS\x10\x05B6Z4github.com/parley-chat/parley/region/commitlog/logpbP\x0eb\x06proto3"
 
 var (
 	file_region_commitlog_logpb_log_proto_rawDescOnce sync.Once
@@ -9961,9 +9971,10 @@ var file_region_commitlog_logpb_log_proto_goTypes = []any{
 	(*Placement)(nil),            // 116: parley.log.v1.Placement
 	(*Erasure)(nil),              // 117: parley.log.v1.Erasure
 	(*Warrant)(nil),              // 118: parley.log.v1.Warrant
-	(*Trail)(nil),                // 119: parley.log.v1.Trail
-	(*Generation)(nil),           // 120: parley.log.v1.Generation
-	(*DeliveryTrace)(nil),        // 121: parley.log.v1.DeliveryTrace
+	(*codedpb.Detail)(nil),       // 119: parley.coded.v1.Detail
+	(*Trail)(nil),                // 120: parley.log.v1.Trail
+	(*Generation)(nil),           // 121: parley.log.v1.Generation
+	(*DeliveryTrace)(nil),        // 122: parley.log.v1.DeliveryTrace
 }
 var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	6,   // 0: parley.log.v1.Event.members:type_name -> parley.log.v1.Member
@@ -10084,138 +10095,139 @@ var file_region_commitlog_logpb_log_proto_depIdxs = []int32{
 	25,  // 115: parley.log.v1.Revocation.spared:type_name -> parley.log.v1.Spared
 	87,  // 116: parley.log.v1.Revocation.rows:type_name -> parley.log.v1.Pos
 	118, // 117: parley.log.v1.Bot.warrant:type_name -> parley.log.v1.Warrant
-	51,  // 118: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
-	51,  // 119: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
-	35,  // 120: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
-	37,  // 121: parley.log.v1.NodeList.nodes:type_name -> parley.log.v1.ListedNode
-	34,  // 122: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
-	33,  // 123: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
-	36,  // 124: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
-	87,  // 125: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
-	10,  // 126: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
-	87,  // 127: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
-	2,   // 128: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
-	87,  // 129: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
-	6,   // 130: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
-	87,  // 131: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
-	93,  // 132: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
-	6,   // 133: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
-	6,   // 134: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
-	49,  // 135: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
-	50,  // 136: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
-	2,   // 137: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
-	2,   // 138: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
-	119, // 139: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
-	24,  // 140: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
-	54,  // 141: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
-	108, // 142: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
-	111, // 143: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
-	57,  // 144: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
-	26,  // 145: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
-	104, // 146: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
-	102, // 147: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
-	99,  // 148: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
-	101, // 149: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
-	114, // 150: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
-	67,  // 151: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
-	107, // 152: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
-	53,  // 153: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
-	34,  // 154: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
-	36,  // 155: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
-	117, // 156: parley.log.v1.Envelope.erasure:type_name -> parley.log.v1.Erasure
-	87,  // 157: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
-	87,  // 158: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
-	95,  // 159: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
-	55,  // 160: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
-	54,  // 161: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
-	55,  // 162: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
-	62,  // 163: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
-	63,  // 164: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
-	60,  // 165: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
-	95,  // 166: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
-	120, // 167: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
-	58,  // 168: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
-	59,  // 169: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
-	59,  // 170: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
-	95,  // 171: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
-	87,  // 172: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
-	62,  // 173: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
-	63,  // 174: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
-	60,  // 175: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
-	87,  // 176: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
-	87,  // 177: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
-	87,  // 178: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
-	87,  // 179: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
-	66,  // 180: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
-	87,  // 181: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
-	87,  // 182: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
-	65,  // 183: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
-	65,  // 184: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
-	65,  // 185: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
-	65,  // 186: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
-	68,  // 187: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
-	87,  // 188: parley.log.v1.Invitation.seen:type_name -> parley.log.v1.Pos
-	118, // 189: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
-	69,  // 190: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 191: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
-	69,  // 192: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
-	6,   // 193: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
-	1,   // 194: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
-	75,  // 195: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
-	74,  // 196: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
-	0,   // 197: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
-	87,  // 198: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
-	2,   // 199: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
-	8,   // 200: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	77,  // 201: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
-	13,  // 202: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
-	121, // 203: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 204: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
-	2,   // 205: parley.log.v1.ReplicationItem.deleted:type_name -> parley.log.v1.Event
-	23,  // 206: parley.log.v1.Errand.command:type_name -> parley.log.v1.Command
-	87,  // 207: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
-	87,  // 208: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
-	87,  // 209: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
-	81,  // 210: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
-	80,  // 211: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
-	12,  // 212: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
-	87,  // 213: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
-	87,  // 214: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
-	10,  // 215: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
-	92,  // 216: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
-	93,  // 217: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
-	94,  // 218: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
-	91,  // 219: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
-	44,  // 220: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
-	87,  // 221: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
-	87,  // 222: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
-	21,  // 223: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
-	28,  // 224: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
-	87,  // 225: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
-	87,  // 226: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
-	33,  // 227: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
-	96,  // 228: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
-	97,  // 229: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
-	22,  // 230: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
-	84,  // 231: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
-	98,  // 232: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
-	84,  // 233: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
-	86,  // 234: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
-	8,   // 235: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	13,  // 236: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
-	121, // 237: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
-	52,  // 238: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
-	13,  // 239: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
-	87,  // 240: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
-	6,   // 241: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
-	13,  // 242: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
-	92,  // 243: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
-	93,  // 244: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
-	245, // [245:245] is the sub-list for method output_type
-	245, // [245:245] is the sub-list for method input_type
-	245, // [245:245] is the sub-list for extension type_name
-	245, // [245:245] is the sub-list for extension extendee
-	0,   // [0:245] is the sub-list for field type_name
+	119, // 118: parley.log.v1.Outcome.detail:type_name -> parley.coded.v1.Detail
+	51,  // 119: parley.log.v1.PrepareMove.user_home:type_name -> parley.log.v1.UserHome
+	51,  // 120: parley.log.v1.Moving.prepared:type_name -> parley.log.v1.UserHome
+	35,  // 121: parley.log.v1.RegionRecord.drain:type_name -> parley.log.v1.Drain
+	37,  // 122: parley.log.v1.NodeList.nodes:type_name -> parley.log.v1.ListedNode
+	34,  // 123: parley.log.v1.Roster.records:type_name -> parley.log.v1.RegionRecord
+	33,  // 124: parley.log.v1.Roster.lost:type_name -> parley.log.v1.RemovedRegion
+	36,  // 125: parley.log.v1.Roster.nodes:type_name -> parley.log.v1.NodeList
+	87,  // 126: parley.log.v1.EraseEvents.events:type_name -> parley.log.v1.Pos
+	10,  // 127: parley.log.v1.EraseEvents.topic:type_name -> parley.log.v1.Topic
+	87,  // 128: parley.log.v1.Backfill.history_start:type_name -> parley.log.v1.Pos
+	2,   // 129: parley.log.v1.Backfill.events:type_name -> parley.log.v1.Event
+	87,  // 130: parley.log.v1.DropReplica.upto:type_name -> parley.log.v1.Pos
+	6,   // 131: parley.log.v1.ConversationChange.members:type_name -> parley.log.v1.Member
+	87,  // 132: parley.log.v1.ConversationChange.event:type_name -> parley.log.v1.Pos
+	93,  // 133: parley.log.v1.ConversationChange.zone:type_name -> parley.log.v1.Zone
+	6,   // 134: parley.log.v1.Import.members:type_name -> parley.log.v1.Member
+	6,   // 135: parley.log.v1.Import.former_members:type_name -> parley.log.v1.Member
+	49,  // 136: parley.log.v1.Import.messages:type_name -> parley.log.v1.ImportedMessage
+	50,  // 137: parley.log.v1.Import.end:type_name -> parley.log.v1.ImportEnd
+	2,   // 138: parley.log.v1.ImportedMessage.message:type_name -> parley.log.v1.Event
+	2,   // 139: parley.log.v1.ImportedMessage.reactions:type_name -> parley.log.v1.Event
+	120, // 140: parley.log.v1.UserHome.trail:type_name -> parley.log.v1.Trail
+	24,  // 141: parley.log.v1.Envelope.revocation:type_name -> parley.log.v1.Revocation
+	54,  // 142: parley.log.v1.Envelope.profile:type_name -> parley.log.v1.Profile
+	108, // 143: parley.log.v1.Envelope.binding:type_name -> parley.log.v1.Binding
+	111, // 144: parley.log.v1.Envelope.login:type_name -> parley.log.v1.Login
+	57,  // 145: parley.log.v1.Envelope.notifications:type_name -> parley.log.v1.NotificationSettings
+	26,  // 146: parley.log.v1.Envelope.bot:type_name -> parley.log.v1.Bot
+	104, // 147: parley.log.v1.Envelope.audit:type_name -> parley.log.v1.AuditEntry
+	102, // 148: parley.log.v1.Envelope.retention:type_name -> parley.log.v1.Retention
+	99,  // 149: parley.log.v1.Envelope.report:type_name -> parley.log.v1.Report
+	101, // 150: parley.log.v1.Envelope.record_set:type_name -> parley.log.v1.SignedSet
+	114, // 151: parley.log.v1.Envelope.account:type_name -> parley.log.v1.Account
+	67,  // 152: parley.log.v1.Envelope.notices:type_name -> parley.log.v1.Notices
+	107, // 153: parley.log.v1.Envelope.exemption:type_name -> parley.log.v1.HomeExemption
+	53,  // 154: parley.log.v1.Envelope.duplicate:type_name -> parley.log.v1.Duplicate
+	34,  // 155: parley.log.v1.Envelope.region:type_name -> parley.log.v1.RegionRecord
+	36,  // 156: parley.log.v1.Envelope.node_list:type_name -> parley.log.v1.NodeList
+	117, // 157: parley.log.v1.Envelope.erasure:type_name -> parley.log.v1.Erasure
+	87,  // 158: parley.log.v1.Duplicate.earlier:type_name -> parley.log.v1.Pos
+	87,  // 159: parley.log.v1.Duplicate.later:type_name -> parley.log.v1.Pos
+	95,  // 160: parley.log.v1.Profile.stamps:type_name -> parley.log.v1.FieldStamps
+	55,  // 161: parley.log.v1.Profile.status:type_name -> parley.log.v1.UserStatus
+	54,  // 162: parley.log.v1.ProfileChange.profile:type_name -> parley.log.v1.Profile
+	55,  // 163: parley.log.v1.ProfileChange.status:type_name -> parley.log.v1.UserStatus
+	62,  // 164: parley.log.v1.NotificationSettings.subscriptions:type_name -> parley.log.v1.PushSubscription
+	63,  // 165: parley.log.v1.NotificationSettings.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 166: parley.log.v1.NotificationSettings.email_code:type_name -> parley.log.v1.EmailCode
+	95,  // 167: parley.log.v1.NotificationSettings.stamps:type_name -> parley.log.v1.FieldStamps
+	121, // 168: parley.log.v1.NotificationSettings.email_generation:type_name -> parley.log.v1.Generation
+	58,  // 169: parley.log.v1.NotificationSettings.bookmarks:type_name -> parley.log.v1.Bookmarks
+	59,  // 170: parley.log.v1.Bookmarks.saved:type_name -> parley.log.v1.Bookmark
+	59,  // 171: parley.log.v1.Bookmarks.unread_from:type_name -> parley.log.v1.Bookmark
+	95,  // 172: parley.log.v1.Bookmarks.stamps:type_name -> parley.log.v1.FieldStamps
+	87,  // 173: parley.log.v1.Bookmark.message:type_name -> parley.log.v1.Pos
+	62,  // 174: parley.log.v1.NotificationChange.subscribe:type_name -> parley.log.v1.PushSubscription
+	63,  // 175: parley.log.v1.NotificationChange.quiet:type_name -> parley.log.v1.QuietHours
+	60,  // 176: parley.log.v1.NotificationChange.new_code:type_name -> parley.log.v1.EmailCode
+	87,  // 177: parley.log.v1.NotificationChange.message:type_name -> parley.log.v1.Pos
+	87,  // 178: parley.log.v1.Notice.notified:type_name -> parley.log.v1.Pos
+	87,  // 179: parley.log.v1.Notice.mailed:type_name -> parley.log.v1.Pos
+	87,  // 180: parley.log.v1.Notice.latest:type_name -> parley.log.v1.Pos
+	66,  // 181: parley.log.v1.Notice.shown:type_name -> parley.log.v1.Shown
+	87,  // 182: parley.log.v1.Shown.message:type_name -> parley.log.v1.Pos
+	87,  // 183: parley.log.v1.Shown.edit:type_name -> parley.log.v1.Pos
+	65,  // 184: parley.log.v1.Notices.put:type_name -> parley.log.v1.Notice
+	65,  // 185: parley.log.v1.Notices.remove:type_name -> parley.log.v1.Notice
+	65,  // 186: parley.log.v1.Notices.add:type_name -> parley.log.v1.Notice
+	65,  // 187: parley.log.v1.Notices.mailed:type_name -> parley.log.v1.Notice
+	68,  // 188: parley.log.v1.Notices.signed_out:type_name -> parley.log.v1.SignOut
+	87,  // 189: parley.log.v1.Invitation.seen:type_name -> parley.log.v1.Pos
+	118, // 190: parley.log.v1.Invitation.warrant:type_name -> parley.log.v1.Warrant
+	69,  // 191: parley.log.v1.InvitationMove.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 192: parley.log.v1.Joins.members:type_name -> parley.log.v1.Member
+	69,  // 193: parley.log.v1.InvitationChange.invitation:type_name -> parley.log.v1.Invitation
+	6,   // 194: parley.log.v1.InvitationChange.joins:type_name -> parley.log.v1.Member
+	1,   // 195: parley.log.v1.InvitationChange.step:type_name -> parley.log.v1.InvitationChange.Step
+	75,  // 196: parley.log.v1.ReplicationBatch.items:type_name -> parley.log.v1.ReplicationItem
+	74,  // 197: parley.log.v1.ReplicationBatch.reconciliation:type_name -> parley.log.v1.Reconciliation
+	0,   // 198: parley.log.v1.ReplicationBatch.restore_step:type_name -> parley.log.v1.RestoreStep
+	87,  // 199: parley.log.v1.Reconciliation.positions:type_name -> parley.log.v1.Pos
+	2,   // 200: parley.log.v1.ReplicationItem.event:type_name -> parley.log.v1.Event
+	8,   // 201: parley.log.v1.ReplicationItem.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	77,  // 202: parley.log.v1.ReplicationItem.lost:type_name -> parley.log.v1.LostEvents
+	13,  // 203: parley.log.v1.ReplicationItem.read_mark:type_name -> parley.log.v1.ReadMark
+	122, // 204: parley.log.v1.ReplicationItem.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 205: parley.log.v1.ReplicationItem.envelope:type_name -> parley.log.v1.Envelope
+	2,   // 206: parley.log.v1.ReplicationItem.deleted:type_name -> parley.log.v1.Event
+	23,  // 207: parley.log.v1.Errand.command:type_name -> parley.log.v1.Command
+	87,  // 208: parley.log.v1.LostEvents.heads:type_name -> parley.log.v1.Pos
+	87,  // 209: parley.log.v1.Conversation.heads:type_name -> parley.log.v1.Pos
+	87,  // 210: parley.log.v1.Conversation.history_start:type_name -> parley.log.v1.Pos
+	81,  // 211: parley.log.v1.Conversation.replicas:type_name -> parley.log.v1.Replica
+	80,  // 212: parley.log.v1.Conversation.last:type_name -> parley.log.v1.EventRef
+	12,  // 213: parley.log.v1.Conversation.gaps:type_name -> parley.log.v1.Gap
+	87,  // 214: parley.log.v1.Conversation.thread_heads:type_name -> parley.log.v1.Pos
+	87,  // 215: parley.log.v1.Conversation.expired:type_name -> parley.log.v1.Pos
+	10,  // 216: parley.log.v1.Conversation.topic:type_name -> parley.log.v1.Topic
+	92,  // 217: parley.log.v1.Conversation.settings:type_name -> parley.log.v1.RoomSettings
+	93,  // 218: parley.log.v1.Conversation.zone:type_name -> parley.log.v1.Zone
+	94,  // 219: parley.log.v1.Conversation.imported:type_name -> parley.log.v1.Imported
+	91,  // 220: parley.log.v1.Conversation.horizon:type_name -> parley.log.v1.Horizon
+	44,  // 221: parley.log.v1.Conversation.grace:type_name -> parley.log.v1.Grace
+	87,  // 222: parley.log.v1.Conversation.awaited_messages:type_name -> parley.log.v1.Pos
+	87,  // 223: parley.log.v1.IdempotencyKey.duplicates:type_name -> parley.log.v1.Pos
+	21,  // 224: parley.log.v1.Meta.bootstrap:type_name -> parley.log.v1.Bootstrap
+	28,  // 225: parley.log.v1.Meta.outcomes:type_name -> parley.log.v1.Outcomes
+	87,  // 226: parley.log.v1.Meta.account_decisions:type_name -> parley.log.v1.Pos
+	87,  // 227: parley.log.v1.Meta.inherited_positions:type_name -> parley.log.v1.Pos
+	33,  // 228: parley.log.v1.Meta.removed_regions:type_name -> parley.log.v1.RemovedRegion
+	96,  // 229: parley.log.v1.Meta.sign_up_rule:type_name -> parley.log.v1.SignUpRule
+	97,  // 230: parley.log.v1.Meta.rollback:type_name -> parley.log.v1.Rollback
+	22,  // 231: parley.log.v1.Meta.partition:type_name -> parley.log.v1.Partition
+	84,  // 232: parley.log.v1.LinkPosition.suspended:type_name -> parley.log.v1.LinkPosition
+	98,  // 233: parley.log.v1.LinkPosition.former:type_name -> parley.log.v1.PositionCheck
+	84,  // 234: parley.log.v1.LinkPosition.ahead:type_name -> parley.log.v1.LinkPosition
+	86,  // 235: parley.log.v1.Row.info:type_name -> parley.log.v1.ConversationInfo
+	8,   // 236: parley.log.v1.Row.snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	13,  // 237: parley.log.v1.Row.read_mark:type_name -> parley.log.v1.ReadMark
+	122, // 238: parley.log.v1.Row.trace:type_name -> parley.log.v1.DeliveryTrace
+	52,  // 239: parley.log.v1.Row.envelope:type_name -> parley.log.v1.Envelope
+	13,  // 240: parley.log.v1.Row.read_marks:type_name -> parley.log.v1.ReadMark
+	87,  // 241: parley.log.v1.ConversationInfo.head:type_name -> parley.log.v1.Pos
+	6,   // 242: parley.log.v1.ConversationInfo.direct_members:type_name -> parley.log.v1.Member
+	13,  // 243: parley.log.v1.ConversationInfo.read_marks:type_name -> parley.log.v1.ReadMark
+	92,  // 244: parley.log.v1.ConversationInfo.settings:type_name -> parley.log.v1.RoomSettings
+	93,  // 245: parley.log.v1.ConversationInfo.zone:type_name -> parley.log.v1.Zone
+	246, // [246:246] is the sub-list for method output_type
+	246, // [246:246] is the sub-list for method input_type
+	246, // [246:246] is the sub-list for extension type_name
+	246, // [246:246] is the sub-list for extension extendee
+	0,   // [0:246] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_log_proto_init() }

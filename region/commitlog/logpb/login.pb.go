@@ -9,6 +9,7 @@
 package logpb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -763,6 +764,7 @@ type LoginReply struct {
 	Login         *Login                 `protobuf:"bytes,1,opt,name=login,proto3" json:"login,omitempty"` // after a read, a change or settle
 	Code          string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"`   // of a refusal
 	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Detail        *codedpb.Detail        `protobuf:"bytes,5000,opt,name=detail,proto3" json:"detail,omitempty"`
 	VotesAmong    []string               `protobuf:"bytes,2250,rep,name=votes_among,json=votesAmong,proto3" json:"votes_among,omitempty"` // after a check or reserve: the agreed regions, if the answer counts as a vote
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -819,6 +821,13 @@ func (x *LoginReply) GetMessage() string {
 	return ""
 }
 
+func (x *LoginReply) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
+}
+
 func (x *LoginReply) GetVotesAmong() []string {
 	if x != nil {
 		return x.VotesAmong
@@ -830,7 +839,7 @@ var File_region_commitlog_logpb_login_proto protoreflect.FileDescriptor
 
 const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\n" +
-	"\"region/commitlog/logpb/login.proto\x12\rparley.log.v1\x1a%region/commitlog/logpb/decision.proto\x1a%region/commitlog/logpb/position.proto\"\xfc\x01\n" +
+	"\"region/commitlog/logpb/login.proto\x12\rparley.log.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a%region/commitlog/logpb/decision.proto\x1a%region/commitlog/logpb/position.proto\"\xfc\x01\n" +
 	"\x05Login\x12\x12\n" +
 	"\x04user\x18\x01 \x01(\tR\x04user\x12\x14\n" +
 	"\x05claim\x18\x02 \x01(\fR\x05claim\x12\x18\n" +
@@ -904,12 +913,13 @@ const file_region_commitlog_logpb_login_proto_rawDesc = "" +
 	"\areserve\x18\x04 \x01(\v2\x1a.parley.log.v1.ReservationR\areserve\x124\n" +
 	"\arelease\x18\x05 \x01(\v2\x1a.parley.log.v1.ReservationR\arelease\x12*\n" +
 	"\x05claim\x18\x06 \x01(\v2\x14.parley.log.v1.LoginR\x05claim\x122\n" +
-	"\x06settle\x18\a \x01(\v2\x1a.parley.log.v1.ReservationR\x06settle\"\x88\x01\n" +
+	"\x06settle\x18\a \x01(\v2\x1a.parley.log.v1.ReservationR\x06settle\"\xba\x01\n" +
 	"\n" +
 	"LoginReply\x12*\n" +
 	"\x05login\x18\x01 \x01(\v2\x14.parley.log.v1.LoginR\x05login\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\x12 \n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x120\n" +
+	"\x06detail\x18\x88' \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\x12 \n" +
 	"\vvotes_among\x18\xca\x11 \x03(\tR\n" +
 	"votesAmongB6Z4github.com/parley-chat/parley/region/commitlog/logpbb\x06proto3"
 
@@ -927,16 +937,17 @@ func file_region_commitlog_logpb_login_proto_rawDescGZIP() []byte {
 
 var file_region_commitlog_logpb_login_proto_msgTypes = make([]protoimpl.MessageInfo, 8)
 var file_region_commitlog_logpb_login_proto_goTypes = []any{
-	(*Login)(nil),        // 0: parley.log.v1.Login
-	(*LoginField)(nil),   // 1: parley.log.v1.LoginField
-	(*LoginChange)(nil),  // 2: parley.log.v1.LoginChange
-	(*Reservation)(nil),  // 3: parley.log.v1.Reservation
-	(*LoginsQuery)(nil),  // 4: parley.log.v1.LoginsQuery
-	(*Logins)(nil),       // 5: parley.log.v1.Logins
-	(*LoginRequest)(nil), // 6: parley.log.v1.LoginRequest
-	(*LoginReply)(nil),   // 7: parley.log.v1.LoginReply
-	(*Pos)(nil),          // 8: parley.log.v1.Pos
-	(*Warrant)(nil),      // 9: parley.log.v1.Warrant
+	(*Login)(nil),          // 0: parley.log.v1.Login
+	(*LoginField)(nil),     // 1: parley.log.v1.LoginField
+	(*LoginChange)(nil),    // 2: parley.log.v1.LoginChange
+	(*Reservation)(nil),    // 3: parley.log.v1.Reservation
+	(*LoginsQuery)(nil),    // 4: parley.log.v1.LoginsQuery
+	(*Logins)(nil),         // 5: parley.log.v1.Logins
+	(*LoginRequest)(nil),   // 6: parley.log.v1.LoginRequest
+	(*LoginReply)(nil),     // 7: parley.log.v1.LoginReply
+	(*Pos)(nil),            // 8: parley.log.v1.Pos
+	(*Warrant)(nil),        // 9: parley.log.v1.Warrant
+	(*codedpb.Detail)(nil), // 10: parley.coded.v1.Detail
 }
 var file_region_commitlog_logpb_login_proto_depIdxs = []int32{
 	1,  // 0: parley.log.v1.Login.fields:type_name -> parley.log.v1.LoginField
@@ -953,11 +964,12 @@ var file_region_commitlog_logpb_login_proto_depIdxs = []int32{
 	0,  // 11: parley.log.v1.LoginRequest.claim:type_name -> parley.log.v1.Login
 	3,  // 12: parley.log.v1.LoginRequest.settle:type_name -> parley.log.v1.Reservation
 	0,  // 13: parley.log.v1.LoginReply.login:type_name -> parley.log.v1.Login
-	14, // [14:14] is the sub-list for method output_type
-	14, // [14:14] is the sub-list for method input_type
-	14, // [14:14] is the sub-list for extension type_name
-	14, // [14:14] is the sub-list for extension extendee
-	0,  // [0:14] is the sub-list for field type_name
+	10, // 14: parley.log.v1.LoginReply.detail:type_name -> parley.coded.v1.Detail
+	15, // [15:15] is the sub-list for method output_type
+	15, // [15:15] is the sub-list for method input_type
+	15, // [15:15] is the sub-list for extension type_name
+	15, // [15:15] is the sub-list for extension extendee
+	0,  // [0:15] is the sub-list for field type_name
 }
 
 func init() { file_region_commitlog_logpb_login_proto_init() }

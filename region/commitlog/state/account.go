@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -83,7 +84,7 @@ func (r Reader) RevocationInForce(x *logpb.Revocation) (*logpb.Revocation, error
 }
 
 func refuseDeactivated(user string) Result {
-	return refuseWith(Forbidden, sentence.UserDeactivated(user))
+	return refuseWith(coded.Forbidden, sentence.UserDeactivated(user))
 }
 
 func (t *txn) checkAccount(a *logpb.Account) error {
@@ -99,15 +100,15 @@ func (t *txn) checkAccount(a *logpb.Account) error {
 // putAccount deactivates or reactivates a user at the request of this region.
 func (t *txn) putAccount(a *logpb.Account) (Result, error) {
 	if err := t.checkAccount(a); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	return Result{}, t.mergeAccount(a, false)
 }
 
 // planAccount plans to apply an account from another region.
-func (p *itemPlan) planAccount(a *logpb.Account) *Refusal {
+func (p *itemPlan) planAccount(a *logpb.Account) *coded.Error {
 	if err := p.t.checkAccount(a); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+		return refuse(coded.BadRequest, "%v", err).Refusal
 	}
 	p.add(func() error { return p.t.mergeAccount(a, true, p.destinations()...) })
 	return nil

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -179,10 +180,10 @@ func swapCase(letter string) string {
 // operator that the sender knows of, which may not have reached this region yet.
 func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 	if err := checkBinding(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	if !IsBound(x) {
-		return refuse(BadRequest, "subject: missing"), nil
+		return refuse(coded.BadRequest, "subject: missing"), nil
 	}
 
 	old, err := t.binding(x.GetUser())
@@ -190,7 +191,7 @@ func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 	case err != nil || bytes.Equal(old.GetSubject(), x.GetSubject()):
 		return Result{}, err
 	case IsBound(old):
-		return refuse(Conflict, "user %s belongs to another person", x.GetUser()), nil
+		return refuse(coded.Conflict, "user %s belongs to another person", x.GetUser()), nil
 	}
 	if result, err := t.refuseBinding(x.GetUser()); result.Refusal != nil || err != nil {
 		return result, err
@@ -207,7 +208,7 @@ func (t *txn) claimAccount(x *logpb.Binding) (Result, error) {
 // the binding as superseded, provided that the account still belongs to that subject.
 func (t *txn) setBinding(x *logpb.Binding) (Result, error) {
 	if err := checkBinding(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	old, err := t.binding(x.GetUser())

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -19,18 +20,18 @@ func bindingTo(user, subject string) *logpb.Binding {
 	return &logpb.Binding{User: user, Issuer: testIssuer, Subject: HashSubject(testIssuer, subject)}
 }
 
-func (s *testRegion) bindingCode(cmd *logpb.Command) Code {
+func (s *testRegion) bindingCode(cmd *logpb.Command) coded.Code {
 	if refusal := s.apply(&logpb.Entry{Commands: []*logpb.Command{cmd}})[0].Refusal; refusal != nil {
 		return refusal.Code
 	}
 	return ""
 }
 
-func (s *testRegion) claim(user, subject string) Code {
+func (s *testRegion) claim(user, subject string) coded.Code {
 	return s.bindingCode(&logpb.Command{ClaimAccount: bindingTo(user, subject)})
 }
 
-func (s *testRegion) bind(user, subject string) Code {
+func (s *testRegion) bind(user, subject string) coded.Code {
 	return s.bindingCode(&logpb.Command{SetBinding: bindingTo(user, subject)})
 }
 
@@ -54,7 +55,7 @@ func TestOnlyAnOperatorChangesABinding(t *testing.T) {
 	require.Empty(t, aa.claim("ann", "1"))
 	require.Empty(t, aa.claim("ann", "1"))
 	aa.clock -= 500 // an earlier time takes precedence only between regions
-	require.Equal(t, Conflict, aa.claim("ann", "2"))
+	require.Equal(t, coded.Conflict, aa.claim("ann", "2"))
 	require.Empty(t, aa.bind("ann", ""))
 	require.Empty(t, aa.claim("ann", "2"))
 	require.Empty(t, aa.bind("ann", "2"))
@@ -65,9 +66,9 @@ func TestOnlyAnOperatorChangesABinding(t *testing.T) {
 	require.Empty(t, aa.accountsOf("2"))
 	require.Equal(t, []string{"ann"}, aa.accountsOf("3"))
 
-	require.Equal(t, BadRequest, aa.claim("ben", ""))
-	require.Equal(t, BadRequest, aa.claim("ann:bot", "4"))
-	require.Equal(t, BadRequest, aa.bind("a b", "4"))
+	require.Equal(t, coded.BadRequest, aa.claim("ben", ""))
+	require.Equal(t, coded.BadRequest, aa.claim("ann:bot", "4"))
+	require.Equal(t, coded.BadRequest, aa.bind("a b", "4"))
 }
 
 // Another sign-out in a region that hears of it late would end what the new owner has set up meanwhile.

@@ -11,6 +11,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -122,13 +123,13 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 	ts := max(t.now, old.GetTs()+1)
 	switch {
 	case len(b.GetHash()) == 0 && !exists:
-		return refuseWith(NotFound, sentence.BotNotFound), nil
+		return refuseWith(coded.NotFound, sentence.BotNotFound), nil
 	case len(b.GetHash()) == 0:
 		return Result{}, t.addBot(&logpb.Bot{User: b.GetUser(), Hash: old.GetHash(), Removed: true, Ts: ts})
 	case IsDeactivated(creator):
 		return refuseDeactivated(creator.GetUser()), nil
 	case exists:
-		return refuseWith(Conflict, sentence.BotNameTaken), nil
+		return refuseWith(coded.Conflict, sentence.BotNameTaken), nil
 	case !mayCreate:
 		return Result{Refusal: RefuseBotsOf(creator.GetUser())}, nil
 	}
@@ -144,7 +145,7 @@ func (t *txn) putBot(b *logpb.Bot) (Result, error) {
 		Warrant:            t.tokenWarrant(creator.GetUser(), b.GetWarrant()),
 	}
 	if err := checkBot(b); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	all, err := t.Bots(BotCreator(b.GetUser()))
@@ -174,27 +175,27 @@ func (t *txn) renewBot(x *logpb.Bot) (Result, error) {
 	b.Ts = max(t.now, b.GetTs()+1)
 	b.Warrant = t.tokenWarrant(BotCreator(b.GetUser()), x.GetWarrant())
 	if err := checkBot(b); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	return Result{}, t.addBot(b)
 }
 
 // FindSuspendedBot returns a suspended bot from a result of Bots, or the reason why it can't get a new token.
-func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *Refusal) {
+func FindSuspendedBot(all []*logpb.Bot, user string) (*logpb.Bot, *coded.Error) {
 	i := slices.IndexFunc(all, func(b *logpb.Bot) bool { return b.GetUser() == user && !b.GetRemoved() })
 	switch {
 	case i < 0:
-		return nil, refuseWith(NotFound, sentence.BotNotFound).Refusal
+		return nil, refuseWith(coded.NotFound, sentence.BotNotFound).Refusal
 	case !all[i].GetSuspended():
-		return nil, refuseWith(Conflict, sentence.BotNotSuspended).Refusal
+		return nil, refuseWith(coded.Conflict, sentence.BotNotSuspended).Refusal
 	}
 	return all[i], nil
 }
 
 // CheckBotLimit returns a refusal if a user has reached the limit on bots. all is the result of Bots for that user.
-func CheckBotLimit(all []*logpb.Bot) *Refusal {
+func CheckBotLimit(all []*logpb.Bot) *coded.Error {
 	if n := len(slices.DeleteFunc(slices.Clone(all), (*logpb.Bot).GetRemoved)); n >= maxBots {
-		return refuseWith(Conflict, sentence.BotLimit(maxBots)).Refusal
+		return refuseWith(coded.Conflict, sentence.BotLimit(maxBots)).Refusal
 	}
 	return nil
 }

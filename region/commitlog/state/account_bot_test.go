@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -16,7 +17,7 @@ func TestBotsBelongToTheirCreator(t *testing.T) {
 	defer rs.close()
 	aa := rs.at("aa")
 	hash := bytes.Repeat([]byte{7}, 32)
-	put := func(user string, hash []byte) Code {
+	put := func(user string, hash []byte) coded.Code {
 		t.Helper()
 		refusal := aa.apply(&logpb.Entry{Commands: []*logpb.Command{{PutBot: &logpb.Bot{User: user, Hash: hash}}}})[0].Refusal
 		if refusal == nil {
@@ -41,20 +42,20 @@ func TestBotsBelongToTheirCreator(t *testing.T) {
 	require.Equal(t, []string{"ann:a", "ann:b"}, names("ann"))
 	require.Equal(t, []string{"ann:x:c"}, names("ann:x"))
 
-	require.Equal(t, Conflict, put("ann:a", hash))
+	require.Equal(t, coded.Conflict, put("ann:a", hash))
 	require.Empty(t, put("ann:a", nil))
 	require.Equal(t, []string{"ann:b"}, names("ann"))
-	require.Equal(t, NotFound, put("ann:a", nil))
+	require.Equal(t, coded.NotFound, put("ann:a", nil))
 	require.Empty(t, put("ann:a", hash))
 
 	for _, wrong := range []string{"ann", ":a", "a b:c", ""} {
-		require.Equal(t, BadRequest, put(wrong, hash), wrong)
+		require.Equal(t, coded.BadRequest, put(wrong, hash), wrong)
 	}
-	require.Equal(t, BadRequest, put("ann:short", hash[1:]))
+	require.Equal(t, coded.BadRequest, put("ann:short", hash[1:]))
 	for i := range maxBots - 2 {
 		require.Empty(t, put(fmt.Sprint("ann:", i), hash))
 	}
-	require.Equal(t, Conflict, put("ann:more", hash))
+	require.Equal(t, coded.Conflict, put("ann:more", hash))
 }
 
 // Bots reach all regions. Where two regions have changed one without each other, the latest change counts, and rather a

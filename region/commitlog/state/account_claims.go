@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -193,13 +194,13 @@ func (t *txn) refuseIfReserved(user string) (Result, error) {
 	if x, err := t.reservation(user); x == nil {
 		return Result{}, err
 	}
-	return refuse(NameReserved, "user %s is being registered", user), nil
+	return refuse(coded.NameReserved, "user %s is being registered", user), nil
 }
 
 // refuseIfClaimed returns a refusal if a user's name is claimed or reserved.
 func (t *txn) refuseIfClaimed(user string) (Result, error) {
 	if isClaimed, err := t.isNameClaimed(user); isClaimed || err != nil {
-		return refuse(Conflict, "user %s belongs to a built-in account", user), err
+		return refuse(coded.Conflict, "user %s belongs to a built-in account", user), err
 	}
 	return t.refuseIfReserved(user)
 }
@@ -223,11 +224,11 @@ func (t *txn) refuseNewUser(user string) (Result, error) {
 // reserveName reserves a name unless it is already in use by a user or another registration.
 func (t *txn) reserveName(x *logpb.Reservation) (Result, error) {
 	if err := checkClaim(x.GetUser(), x.GetClaim(), x.GetRegion()); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	if isTaken, err := t.isNameTaken(x.GetUser(), t.version); isTaken || err != nil {
-		return refuse(Conflict, "user %s exists", x.GetUser()), err
+		return refuse(coded.Conflict, "user %s exists", x.GetUser()), err
 	}
 	old, err := t.reservation(x.GetUser())
 	if err != nil || bytes.Equal(old.GetClaim(), x.GetClaim()) {
@@ -235,7 +236,7 @@ func (t *txn) reserveName(x *logpb.Reservation) (Result, error) {
 	}
 	all, err := t.reservations()
 	if old != nil || len(all) >= maxReservations || err != nil {
-		return refuse(NameReserved, "user %s or too many others are being registered", x.GetUser()), err
+		return refuse(coded.NameReserved, "user %s or too many others are being registered", x.GetUser()), err
 	}
 
 	x = &logpb.Reservation{User: x.GetUser(), Claim: x.GetClaim(), Region: x.GetRegion(), Since: t.now}

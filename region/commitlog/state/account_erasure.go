@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -53,7 +54,7 @@ func checkErasure(x *logpb.Erasure) error {
 // putErasure records an erasure, or its progress, at the request of this region.
 func (t *txn) putErasure(x *logpb.Erasure) (Result, error) {
 	if err := checkErasure(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	return Result{}, t.mergeErasure(x)
 }

@@ -11,6 +11,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -145,12 +146,12 @@ func (r Reader) Logins(q *logpb.LoginsQuery) (found *logpb.Logins, err error) {
 // changeLogin creates or changes a login at the request of this region.
 func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 	if err := t.checkLogin(&logpb.Login{User: c.GetUser(), Handle: c.GetHandle(), Fields: c.GetSet()}); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	if isBot, err := t.isBot(c.GetUser()); err != nil {
 		return Result{}, err
 	} else if isBot {
-		return refuse(BadRequest, "%v", errNotPerson(c.GetUser())), nil
+		return refuse(coded.BadRequest, "%v", errNotPerson(c.GetUser())), nil
 	}
 
 	l, err := t.currentLogin(c.GetUser())
@@ -169,7 +170,7 @@ func (t *txn) changeLogin(c *logpb.LoginChange) (Result, error) {
 		l.Region = t.s.region
 		l.Handle = c.GetHandle()
 	case creates && !IsClaimed(l), x != nil:
-		return refuse(NameReserved, "user %s is not reserved for this change", c.GetUser()), nil
+		return refuse(coded.NameReserved, "user %s is not reserved for this change", c.GetUser()), nil
 	}
 
 	if result := t.refuseLoginChange(l, c); result.Refusal != nil {
@@ -196,7 +197,7 @@ func (t *txn) writeLoginChange(l *logpb.Login, c *logpb.LoginChange) (Result, er
 		return result, err
 	}
 	if len(l.GetFields()) > maxLoginFields {
-		return refuse(BadRequest, "login: want up to %d fields", maxLoginFields), nil
+		return refuse(coded.BadRequest, "login: want up to %d fields", maxLoginFields), nil
 	}
 
 	if c.GetSignsOut() {
@@ -211,14 +212,14 @@ func (t *txn) writeLoginChange(l *logpb.Login, c *logpb.LoginChange) (Result, er
 func (t *txn) refuseLoginChange(l *logpb.Login, c *logpb.LoginChange) Result {
 	switch {
 	case len(c.GetClaim()) > 0 && !bytes.Equal(c.GetClaim(), l.GetClaim()):
-		return refuse(NotFound, "user %s has no built-in account", c.GetUser())
+		return refuse(coded.NotFound, "user %s has no built-in account", c.GetUser())
 	case c.GetAtHome() && cmp.Or(l.GetHome(), l.GetRegion()) != t.s.region:
-		return refuse(Moved, "only the home region of %s changes their credentials", c.GetUser())
+		return refuse(coded.Moved, "only the home region of %s changes their credentials", c.GetUser())
 	}
 
 	for _, f := range c.GetExpect() {
 		if LoginField(l, f.GetName()).GetStamp() != f.GetStamp() {
-			return refuse(Conflict, "the login of %s has changed", c.GetUser())
+			return refuse(coded.Conflict, "the login of %s has changed", c.GetUser())
 		}
 	}
 
@@ -232,13 +233,13 @@ func (t *txn) refuseLoginChange(l *logpb.Login, c *logpb.LoginChange) Result {
 // mergeLoginCopy merges a login that a node has read in another shard or region.
 func (t *txn) mergeLoginCopy(l *logpb.Login) (Result, error) {
 	if err := t.checkLogin(l); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	return Result{}, t.mergeLogin(l)
 }
 
 // planLogin plans to apply a login from another region.
-func (p *itemPlan) planLogin(l *logpb.Login) *Refusal {
+func (p *itemPlan) planLogin(l *logpb.Login) *coded.Error {
 	return mergedBy(p.t.checkLogin, (*txn).mergeLogin)(p, l)
 }
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -63,8 +64,8 @@ func (r Reader) MayCreateBots(user string) (bool, error) {
 }
 
 // RefuseBotsOf returns the refusal for a user for whom MayCreateBots is false.
-func RefuseBotsOf(user string) *Refusal {
-	return refuseWith(Forbidden, sentence.BotPrefixTaken(BotUser(user, ""))).Refusal
+func RefuseBotsOf(user string) *coded.Error {
+	return refuseWith(coded.Forbidden, sentence.BotPrefixTaken(BotUser(user, ""))).Refusal
 }
 
 // mergePersonhood merges what the received account says about a person into a, and notices if a bot has the name too.

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -59,7 +60,7 @@ func (r Reader) Revocation(x *logpb.Revocation) (*logpb.Revocation, error) {
 // already had a revocation.
 func (t *txn) revoke(x *logpb.Revocation) (Result, error) {
 	if err := checkRevocation(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	old, err := t.Revocation(x)
 	if err != nil {

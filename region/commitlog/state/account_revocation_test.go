@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -51,7 +52,7 @@ func TestInvalidRevocationsAreRefused(t *testing.T) {
 		"negative":                {User: "ann", Upto: 1, Expires: -1},
 	} {
 		r := rs.sites[0].apply(&logpb.Entry{Commands: []*logpb.Command{{RevokeTokens: x}}})[0]
-		require.Equal(t, BadRequest, r.Refusal.Code)
+		require.Equal(t, coded.BadRequest, r.Refusal.Code)
 		require.Contains(t, r.Refusal.Message, want)
 	}
 }

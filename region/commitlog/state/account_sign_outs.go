@@ -8,6 +8,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -94,7 +95,7 @@ func (t *txn) trackDevices(l *logpb.Login, c *logpb.LoginChange, stamp int64) (R
 			f.Approvers = approvalChain(approver)
 		}
 		if len(f.GetApprovers()) > maxApprovers {
-			return refuseWith(BadRequest, sentence.DeviceCannotApprove), nil
+			return refuseWith(coded.BadRequest, sentence.DeviceCannotApprove), nil
 		}
 	}
 	return Result{}, nil

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -202,7 +203,7 @@ func TestChainOfApproversIsBounded(t *testing.T) {
 		aa.approve(fmt.Sprint(i), fmt.Sprint(i+1))
 	}
 	tooFar := approval(fmt.Sprint(maxApprovers), "last", aa.clock)
-	require.Equal(t, BadRequest, aa.bindingCode(&logpb.Command{ChangeLogin: tooFar}))
+	require.Equal(t, coded.BadRequest, aa.bindingCode(&logpb.Command{ChangeLogin: tooFar}))
 }
 
 func TestEarlierEntriesTrackNoSignOuts(t *testing.T) {

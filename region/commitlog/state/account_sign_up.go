@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -27,11 +28,11 @@ func (t *txn) setSignUpRule(rule *logpb.SignUpRule) (Result, error) {
 	for _, list := range [][]string{rule.GetRegions(), rule.GetNext(), rule.GetLost()} {
 		isInvalid := func(name string) bool { return event.CheckRegion(name) != nil }
 		if len(list) > maxSignUpRegions || slices.ContainsFunc(list, isInvalid) {
-			return refuse(BadRequest, "regions: want up to %d valid names", maxSignUpRegions), nil
+			return refuse(coded.BadRequest, "regions: want up to %d valid names", maxSignUpRegions), nil
 		}
 	}
 	if want := t.s.meta.GetSignUpRule().GetRevision() + 1; rule.GetRevision() != want {
-		return refuse(Conflict, "revision %d of the sign-up rule: want %d", rule.GetRevision(), want), nil
+		return refuse(coded.Conflict, "revision %d of the sign-up rule: want %d", rule.GetRevision(), want), nil
 	}
 
 	t.s.meta.SignUpRule = proto.CloneOf(rule)
@@ -80,5 +81,5 @@ func (t *txn) refuseIfUnregistered(user string) (Result, error) {
 	if isNew, err := t.isUnregistered(user); !isNew || err != nil {
 		return Result{}, err
 	}
-	return refuse(NameReserved, "user %s is not registered", user), nil
+	return refuse(coded.NameReserved, "user %s is not registered", user), nil
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -89,9 +90,9 @@ func TestDeactivationEndsWhatAUserHasSetUp(t *testing.T) {
 			notified, err := aa.LocalMembers(room)
 			require.NoError(t, err)
 			require.Empty(t, notified)
-			require.Equal(t, Forbidden, aa.try(newBot("a0:late")))
-			require.Equal(t, Forbidden, aa.try(link(room, "a0")))
-			require.Equal(t, Forbidden, bb.try(role(room, "b0", event.RoleOwner, "a0")))
+			require.Equal(t, coded.Forbidden, aa.try(newBot("a0:late")))
+			require.Equal(t, coded.Forbidden, aa.try(link(room, "a0")))
+			require.Equal(t, coded.Forbidden, bb.try(role(room, "b0", event.RoleOwner, "a0")))
 
 			rs.tick()
 			bb.setActive("a0", true)
@@ -102,7 +103,7 @@ func TestDeactivationEndsWhatAUserHasSetUp(t *testing.T) {
 			}
 			require.Equal(t, []string{"a0", "b0", "c9:bot"}, aa.names(room))
 			require.Equal(t, []string{"b0"}, aa.owners(room))
-			require.Equal(t, NotFound, aa.try(follow(room, "a0", "a1")))
+			require.Equal(t, coded.NotFound, aa.try(follow(room, "a0", "a1")))
 			require.Empty(t, aa.deliveries("a0"))
 			aa.do(newBot("a0:hook"))
 			rs.replicateAll(true)

@@ -8,6 +8,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -46,7 +47,7 @@ func checkAudit(x *logpb.AuditEntry) error {
 // putAudit writes an entry of this region.
 func (t *txn) putAudit(x *logpb.AuditEntry) (Result, error) {
 	if err := checkAudit(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	return Result{}, t.addAudit(x)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -43,5 +44,5 @@ func TestAuditLogIsBounded(t *testing.T) {
 	require.Equal(t, []string{"c", "b"}, s.audited())
 
 	tooLarge := &logpb.AuditEntry{Time: 1, Id: "x", Request: string(make([]byte, maxAuditBytes))}
-	require.Equal(t, BadRequest, s.append(&logpb.Command{Audit: tooLarge})[0].Refusal.Code)
+	require.Equal(t, coded.BadRequest, s.append(&logpb.Command{Audit: tooLarge})[0].Refusal.Code)
 }

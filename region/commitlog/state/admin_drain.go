@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"unicode/utf8"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -16,7 +17,7 @@ const MaxDrainReason = 200
 // setDrain drains a region, or ends its drain. Draining it again changes only who has done so, and why.
 func (t *txn) setDrain(x *logpb.Drain) (Result, error) {
 	if n := utf8.RuneCountInString(x.GetReason()); n > MaxDrainReason {
-		return refuse(BadRequest, "reason: %d characters: want at most %d", n, MaxDrainReason), nil
+		return refuse(coded.BadRequest, "reason: %d characters: want at most %d", n, MaxDrainReason), nil
 	}
 
 	record := &logpb.RegionRecord{Region: x.GetRegion()}
@@ -25,7 +26,8 @@ func (t *txn) setDrain(x *logpb.Drain) (Result, error) {
 		return Result{}, err
 	}
 	if !isKnown {
-		return refuse(NotFound, "region: %.70q: want a region that was linked to %s", x.GetRegion(), t.s.region), nil
+		return refuse(coded.NotFound, "region: %.70q: want a region that was linked to %s",
+			x.GetRegion(), t.s.region), nil
 	}
 
 	old := record.GetDrain()

@@ -1,12 +1,15 @@
 package state
 
-import "github.com/parley-chat/parley/region/commitlog/logpb"
+import (
+	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
 
 // setKeysInUse replaces the IDs of the region's encryption keys, if the new revision directly follows the stored
 // revision.
 func (t *txn) setKeysInUse(keys *logpb.KeysInUse) (Result, error) {
 	if shard := t.s.meta.GetBootstrap().GetShard(); shard != 0 {
-		return refuse(BadRequest, "keys in use: sent to shard %d: want shard 0", shard), nil
+		return refuse(coded.BadRequest, "keys in use: sent to shard %d: want shard 0", shard), nil
 	}
 
 	stored, err := t.KeysInUse()
@@ -14,7 +17,7 @@ func (t *txn) setKeysInUse(keys *logpb.KeysInUse) (Result, error) {
 		return Result{}, err
 	}
 	if want := stored.GetRevision() + 1; keys.GetRevision() != want {
-		return refuse(Conflict, "keys in use: revision %d: want %d", keys.GetRevision(), want), nil
+		return refuse(coded.Conflict, "keys in use: revision %d: want %d", keys.GetRevision(), want), nil
 	}
 	return Result{}, t.put([]byte{tableKeysInUse}, keys)
 }

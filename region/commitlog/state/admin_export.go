@@ -1,6 +1,9 @@
 package state
 
-import "github.com/parley-chat/parley/region/commitlog/logpb"
+import (
+	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+)
 
 // maxTarget is the maximum length of an export target's name, in bytes.
 const maxTarget = 63
@@ -9,7 +12,7 @@ const maxTarget = 63
 // lower row than the stored position; such a report is ignored.
 func (t *txn) setExportPosition(x *logpb.ExportPosition) (Result, error) {
 	if n := len(x.GetTarget()); n == 0 || n > maxTarget || x.GetRow() > t.s.meta.GetRows() {
-		return refuse(BadRequest,
+		return refuse(coded.BadRequest,
 			"position of export target %.70q, row %d: want a name of up to %d bytes, and a row up to %d",
 			x.GetTarget(), x.GetRow(), maxTarget, t.s.meta.GetRows()), nil
 	}

@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -8,7 +9,7 @@ import (
 // setFailover records whether this region, as the standby of another region, serves that region's users.
 func (t *txn) setFailover(x *logpb.Failover) (Result, error) {
 	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRegion() == t.s.region {
-		return refuse(BadRequest, "region: %q: want another region", x.GetRegion()), nil
+		return refuse(coded.BadRequest, "region: %q: want another region", x.GetRegion()), nil
 	}
 
 	if x.GetRemoved() {

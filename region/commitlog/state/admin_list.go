@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -241,7 +242,7 @@ func (r Reader) listBots(
 func (r Reader) listAudit(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
 	after, err := hex.DecodeString(q.GetAfter())
 	if err != nil {
-		return nil, refuse(BadRequest, "after: want the value of next from the previous page").Refusal
+		return nil, refuse(coded.BadRequest, "after: want the value of next from the previous page").Refusal
 	}
 
 	err = r.scanAfter(tableAudit, string(after), func(key, value []byte) (bool, error) {

@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -15,7 +16,7 @@ import (
 // addMeasurements stores what a reporter has measured. Storing the same report again changes nothing.
 func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	if t.receivedAt == 0 {
-		return refuse(BadRequest, "measured: not supported in entries of version 1"), nil
+		return refuse(coded.BadRequest, "measured: not supported in entries of version 1"), nil
 	}
 
 	if next := x.GetHeartbeat(); next != nil && t.version >= versionHeartbeats {
@@ -26,10 +27,11 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 
 		// A deposed leader does not know the latest heartbeats, and would report an outage.
 		if last.GetAt() != next.GetPrevious() {
-			return refuse(WrongPosition, "heartbeat after %d: want it after %d", next.GetPrevious(), last.GetAt()), nil
+			return refuse(coded.WrongPosition, "heartbeat after %d: want it after %d",
+				next.GetPrevious(), last.GetAt()), nil
 		}
 		if x.GetRows() { // the rows could be refused after the heartbeat is stored
-			return refuse(BadRequest, "heartbeat: want it without rows"), nil
+			return refuse(coded.BadRequest, "heartbeat: want it without rows"), nil
 		}
 
 		if err := t.put([]byte{tableHeartbeat}, next); err != nil {
@@ -41,7 +43,7 @@ func (t *txn) addMeasurements(x *logpb.Measurements) (Result, error) {
 	if x.GetRows() {
 		next := t.s.meta.GetMeasured()
 		if (next != 0 && next != x.GetAfter()+1) || x.GetUpto() < x.GetAfter() || x.GetUpto() > t.s.meta.GetRows() {
-			return refuse(WrongPosition, "rows %d to %d: want them to start at row %d and to end by row %d",
+			return refuse(coded.WrongPosition, "rows %d to %d: want them to start at row %d and to end by row %d",
 				x.GetAfter(), x.GetUpto(), next, t.s.meta.GetRows()), nil
 		}
 		t.s.meta.Measured = x.GetUpto() + 1

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -16,7 +17,7 @@ func TestMeasurementsCountEachRowOnce(t *testing.T) {
 	room := aa.room("a0", "a1")
 	aa.say(room, "a0", "hello")
 	aa.say(room, "a0", "again")
-	write := func(m *logpb.Measurements) *Refusal {
+	write := func(m *logpb.Measurements) *coded.Error {
 		return aa.apply(&logpb.Entry{ReceivedAt: 1, Commands: []*logpb.Command{{Measurements: m}}})[0].Refusal
 	}
 	rows := func(after, upto uint64, minutes ...int64) *logpb.Measurements {
@@ -37,8 +38,8 @@ func TestMeasurementsCountEachRowOnce(t *testing.T) {
 		return minutes, incidents
 	}
 	require.Nil(t, write(rows(1, 2, 10, 11)), "the first may begin anywhere")
-	require.Equal(t, WrongPosition, write(rows(1, 2, 10, 11)).Code, "it came twice")
-	require.Equal(t, WrongPosition, write(rows(2, 9, 11)).Code, "rows that are not there")
+	require.Equal(t, coded.WrongPosition, write(rows(1, 2, 10, 11)).Code, "it came twice")
+	require.Equal(t, coded.WrongPosition, write(rows(2, 9, 11)).Code, "rows that are not there")
 	require.Nil(t, write(rows(2, 3, 11)))
 	minutes, _ := kept()
 	require.Equal(t, []int64{10, 11, 11}, minutes)
@@ -64,7 +65,7 @@ func TestHeartbeatOfADeposedLeaderRecordsNoOutage(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa := rs.sites[0]
-	beat := func(previous, at int64) *Refusal {
+	beat := func(previous, at int64) *coded.Error {
 		m := &logpb.Measurements{
 			Heartbeat: &logpb.Heartbeat{At: at, Previous: previous},
 			Incidents: []*logpb.Incident{{Start: previous, End: at}},
@@ -73,7 +74,7 @@ func TestHeartbeatOfADeposedLeaderRecordsNoOutage(t *testing.T) {
 	}
 	require.Nil(t, beat(0, 1000))
 	require.Nil(t, beat(1000, 5*60_000))
-	require.Equal(t, WrongPosition, beat(1000, 6*60_000).Code)
+	require.Equal(t, coded.WrongPosition, beat(1000, 6*60_000).Code)
 
 	var ends []int64
 	require.NoError(t, aa.Measurements(3, 100, nil, func(i *logpb.Incident) error {

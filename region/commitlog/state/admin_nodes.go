@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -27,7 +28,7 @@ func checkNodeList(x *logpb.NodeList) error { return event.CheckRegion(x.GetRegi
 // listNode adds a node to this region's list, changes its address, or removes it.
 func (t *txn) listNode(x *logpb.ListedNode) (Result, error) {
 	if x.GetName() == "" || max(len(x.GetName()), len(x.GetAddress())) > maxNodeText {
-		return refuse(BadRequest, "node: want a name and an address of at most %d bytes", maxNodeText), nil
+		return refuse(coded.BadRequest, "node: want a name and an address of at most %d bytes", maxNodeText), nil
 	}
 
 	record := &logpb.RegionRecord{Region: t.s.region}
@@ -50,9 +51,9 @@ func (t *txn) listNode(x *logpb.ListedNode) (Result, error) {
 	case isListed:
 		list.Nodes = slices.Delete(list.Nodes, i, i+1)
 	case x.GetAddress() == "":
-		return refuse(NotFound, "node: %.70q is not listed in %s", x.GetName(), t.s.region), nil
+		return refuse(coded.NotFound, "node: %.70q is not listed in %s", x.GetName(), t.s.region), nil
 	case len(list.GetNodes()) >= maxListedNodes:
-		return refuse(Conflict, "%s lists %d nodes: remove those that are gone", t.s.region, maxListedNodes), nil
+		return refuse(coded.Conflict, "%s lists %d nodes: remove those that are gone", t.s.region, maxListedNodes), nil
 	}
 	if x.GetAddress() != "" {
 		list.Nodes = slices.Insert(list.Nodes, i, &logpb.ListedNode{Name: x.GetName(), Address: x.GetAddress()})

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -46,7 +47,7 @@ func TestEveryRegionLearnsOfListedChangedAndRemovedNodes(t *testing.T) {
 	rows := len(aa.live)
 	aa.do(listNodeCommand("two", "new:1"))
 	require.Len(t, aa.live, rows, "nothing has changed")
-	require.Equal(t, NotFound, bb.try(listNodeCommand("two", "")), "a region changes only its own list")
+	require.Equal(t, coded.NotFound, bb.try(listNodeCommand("two", "")), "a region changes only its own list")
 }
 
 func TestListOfNodesIsBounded(t *testing.T) {
@@ -54,7 +55,7 @@ func TestListOfNodesIsBounded(t *testing.T) {
 	defer rs.close()
 	aa, long := rs.at("aa"), strings.Repeat("x", maxNodeText+1)
 	for _, bad := range [][2]string{{"", "host:1"}, {long, "host:1"}, {"one", long}} {
-		require.Equal(t, BadRequest, aa.try(listNodeCommand(bad[0], bad[1])))
+		require.Equal(t, coded.BadRequest, aa.try(listNodeCommand(bad[0], bad[1])))
 	}
 
 	full := &logpb.NodeList{Region: "aa"}
@@ -62,7 +63,7 @@ func TestListOfNodesIsBounded(t *testing.T) {
 		full.Nodes = append(full.Nodes, &logpb.ListedNode{Name: fmt.Sprintf("n%04d", i), Address: "host:1"})
 	}
 	aa.mergeRecords(full)
-	require.Equal(t, Conflict, aa.try(listNodeCommand("more", "host:1")))
+	require.Equal(t, coded.Conflict, aa.try(listNodeCommand("more", "host:1")))
 	aa.do(listNodeCommand("n0000", "moved:1"))
 	aa.do(listNodeCommand("n0001", ""))
 	aa.do(listNodeCommand("more", "host:1"))

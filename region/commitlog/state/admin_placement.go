@@ -3,6 +3,7 @@ package state
 import (
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -10,10 +11,10 @@ import (
 func (t *txn) setPlacement(table *logpb.Placement) (Result, error) {
 	bootstrap := t.s.meta.GetBootstrap()
 	if bootstrap.GetShard() != 0 {
-		return refuse(BadRequest, "placement: sent to shard %d: want shard 0", bootstrap.GetShard()), nil
+		return refuse(coded.BadRequest, "placement: sent to shard %d: want shard 0", bootstrap.GetShard()), nil
 	}
 	if err := table.Check(int(bootstrap.GetShards())); err != nil {
-		return refuse(BadRequest, "placement: %v", err), nil
+		return refuse(coded.BadRequest, "placement: %v", err), nil
 	}
 
 	stored, err := t.Placement()
@@ -21,7 +22,7 @@ func (t *txn) setPlacement(table *logpb.Placement) (Result, error) {
 		return Result{}, err
 	}
 	if want := stored.GetRevision() + 1; table.GetRevision() != want {
-		return refuse(Conflict, "placement: revision %d: want %d", table.GetRevision(), want), nil
+		return refuse(coded.Conflict, "placement: revision %d: want %d", table.GetRevision(), want), nil
 	}
 
 	table = proto.CloneOf(table) // the proposer may still read the command

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -22,7 +23,7 @@ func TestPlacementIsReplacedInOrderUntilTheNextBootstrap(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa := rs.at("aa")
-	set := func(revision uint64) *Refusal {
+	set := func(revision uint64) *coded.Error {
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{placementCommand(revision)}})[0].Refusal
 	}
 	stored := func() *logpb.Placement {
@@ -32,8 +33,8 @@ func TestPlacementIsReplacedInOrderUntilTheNextBootstrap(t *testing.T) {
 	}
 	require.Nil(t, stored())
 	require.Nil(t, set(1))
-	require.Equal(t, Conflict, set(1).Code)
-	require.Equal(t, Conflict, set(3).Code)
+	require.Equal(t, coded.Conflict, set(1).Code)
+	require.Equal(t, coded.Conflict, set(3).Code)
 	require.Nil(t, set(2))
 	require.EqualValues(t, 2, stored().GetRevision())
 

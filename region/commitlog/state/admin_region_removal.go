@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -16,7 +17,7 @@ const maxRemovedRegions = 64
 // removeRegion records that a lost region is removed, and whether this shard has reconciled since.
 func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
 	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRegion() == t.s.region {
-		return refuse(BadRequest, "region: %.70q: want another region", x.GetRegion()), nil
+		return refuse(coded.BadRequest, "region: %.70q: want another region", x.GetRegion()), nil
 	}
 
 	all := slices.Clone(t.s.meta.GetRemovedRegions())
@@ -29,7 +30,8 @@ func (t *txn) removeRegion(x *logpb.RemovedRegion) (Result, error) {
 	case i >= 0:
 		all[i] = &logpb.RemovedRegion{Region: x.GetRegion(), Reconciled: x.GetReconciled()}
 	case len(all) == maxRemovedRegions:
-		return refuse(Conflict, "%d removed regions are still configured: remove them from links first", len(all)), nil
+		return refuse(coded.Conflict, "%d removed regions are still configured: remove them from links first",
+			len(all)), nil
 	case !x.GetReconciled():
 		all = append(all, &logpb.RemovedRegion{Region: x.GetRegion()})
 	}

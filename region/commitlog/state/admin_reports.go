@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -102,7 +103,7 @@ func (r Reader) eachIndexedReport(from, to []byte, f func(key []byte, x *logpb.R
 func (t *txn) reportMessage(q *logpb.Report) (Result, error) {
 	conv, id, err := reportedID(q)
 	if err = cmp.Or(err, event.CheckReason(q.GetReason())); err != nil {
-		return refuse(BadRequest, "report: %v", err), nil
+		return refuse(coded.BadRequest, "report: %v", err), nil
 	}
 
 	c, member, err := t.memberOf(conv, q.GetReporter())
@@ -160,7 +161,7 @@ func (t *txn) addReport(x *logpb.Report, text string) (Result, error) {
 	case err != nil || isRepeated:
 		return Result{Dup: isRepeated}, err
 	case count >= maxOpenReports:
-		return refuseWith(Conflict, sentence.ReportLimit), nil
+		return refuseWith(coded.Conflict, sentence.ReportLimit), nil
 	}
 
 	if hasReportedText(x) {
@@ -185,15 +186,15 @@ func (c *conversation) mayHaveMessage(id event.ID, stored *event.Event) bool {
 }
 
 // NoSuchMessage is the refusal for a message that cannot be reported or deleted.
-func NoSuchMessage() *Refusal {
-	return refuseWith(NotFound, sentence.ReportMessageGone).Refusal
+func NoSuchMessage() *coded.Error {
+	return refuseWith(coded.NotFound, sentence.ReportMessageGone).Refusal
 }
 
 // resolveReports closes the open reports of a message. Result.Progress is the number of reports closed, if more may
 // remain.
 func (t *txn) resolveReports(q *logpb.Report) (Result, error) {
 	if _, _, err := reportedID(q); err != nil || q.GetOutcome() == "" {
-		return refuse(BadRequest, "report: want a conversation, a message and an outcome"), nil
+		return refuse(coded.BadRequest, "report: want a conversation, a message and an outcome"), nil
 	}
 
 	var open []*logpb.Report
@@ -224,7 +225,7 @@ func (t *txn) resolveReports(q *logpb.Report) (Result, error) {
 func (t *txn) deleteMessage(m *logpb.ConversationChange) (Result, error) {
 	conv, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, err := t.loadConversation(conv)
@@ -251,10 +252,10 @@ func (t *txn) deleteMessage(m *logpb.ConversationChange) (Result, error) {
 }
 
 // planReport plans to apply a report from another region, or from the database.
-func (p *itemPlan) planReport(x *logpb.Report) *Refusal {
+func (p *itemPlan) planReport(x *logpb.Report) *coded.Error {
 	conv, _, err := reportedID(x)
 	if err != nil || len(x.GetId()) != reportIDBytes || x.SizeVT() > maxReportBytes {
-		return refuse(BadRequest, "report: want an ID, a message and at most %d bytes", maxReportBytes).Refusal
+		return refuse(coded.BadRequest, "report: want an ID, a message and at most %d bytes", maxReportBytes).Refusal
 	}
 	if refusal := p.t.checkZone(conv, x.GetZone()); refusal != nil {
 		return refusal
@@ -330,7 +331,7 @@ func (r Reader) isReportHidden(x *logpb.Report, q *logpb.ListQuery) (bool, error
 func (r Reader) listReports(part byte, q *logpb.ListQuery) (page []*logpb.Listed, err error) {
 	after, err := hex.DecodeString(q.GetAfter())
 	if err != nil {
-		return nil, refuse(BadRequest, "after: want the value of next from the previous page").Refusal
+		return nil, refuse(coded.BadRequest, "after: want the value of next from the previous page").Refusal
 	}
 
 	prefix := []byte{tableReportIndex, part}
@@ -364,7 +365,7 @@ func (r Reader) listReport(q *logpb.ListQuery) ([]*logpb.Listed, error) {
 func (r Reader) Reported(x *logpb.Report) ([]*event.Event, error) {
 	conv, id, err := reportedID(x)
 	if err != nil {
-		return nil, refuse(BadRequest, "report: %v", err).Refusal
+		return nil, refuse(coded.BadRequest, "report: %v", err).Refusal
 	}
 
 	message, err := r.originalOf(conv, id)

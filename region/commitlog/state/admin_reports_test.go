@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -69,7 +70,7 @@ func TestReportShowsTheMessageAsItWasUntilItIsDeleted(t *testing.T) {
 	aa.w.replicateAll(true)
 	require.Equal(t, []string{"", "", ""}, aa.reportedTexts())
 	require.False(t, aa.stores("text of"))
-	require.Equal(t, NotFound, aa.try(reportOf(room, "a1", id)))
+	require.Equal(t, coded.NotFound, aa.try(reportOf(room, "a1", id)))
 	require.Zero(t, aa.do(deletion(room, id)))
 }
 
@@ -82,12 +83,12 @@ func TestOnlyMembersReportAndOnlyMessages(t *testing.T) {
 		reportOf(room, "a2", id), reportOf(room, "a3", id), reportOf(room, "a1", leave), reportOf(room, "a1", future),
 		deletion(room, leave), deletion(room, future), deletion(room, event.ID{}), deletion(event.NewRoom(), id),
 	} {
-		require.Equal(t, NotFound, aa.try(command), "%v", command)
+		require.Equal(t, coded.NotFound, aa.try(command), "%v", command)
 	}
 	for i := range maxOpenReports {
 		aa.do(reportOf(room, "a1", aa.say(room, "a0", fmt.Sprint(i))))
 	}
-	require.Equal(t, Conflict, aa.try(reportOf(room, "a1", id)))
+	require.Equal(t, coded.Conflict, aa.try(reportOf(room, "a1", id)))
 	aa.do(dismiss(room, event.ID{Origin: id.Origin, Seq: leave.Seq + 1}))
 	aa.do(reportOf(room, "a1", id))
 

@@ -6,6 +6,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -37,7 +38,8 @@ func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 		return Result{}, t.mergeRegion(&logpb.RegionRecord{Region: x.GetRegion(), LostLogs: x.GetLostLogs()})
 	}
 	if checkRegionRecord(x) != nil || x.GetIsRemoved() == isOwn {
-		return refuse(BadRequest, "region: %.70q: want this region, or the removal of another", x.GetRegion()), nil
+		return refuse(coded.BadRequest, "region: %.70q: want this region, or the removal of another",
+			x.GetRegion()), nil
 	}
 
 	records, err := t.regionRecords()
@@ -46,7 +48,8 @@ func (t *txn) recordRegion(x *logpb.RegionRecord) (Result, error) {
 	}
 	old := FindRegion(records, x.GetRegion())
 	if old == nil && !isOwn && len(records) >= maxRegionRecords {
-		return refuse(BadRequest, "region: %s is unknown, and %d names are recorded", x.GetRegion(), len(records)), nil
+		return refuse(coded.BadRequest, "region: %s is unknown, and %d names are recorded",
+			x.GetRegion(), len(records)), nil
 	}
 
 	next := &logpb.RegionRecord{Region: x.GetRegion(), Generation: old.GetGeneration(), IsRemoved: x.GetIsRemoved()}

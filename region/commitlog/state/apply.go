@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -16,7 +18,7 @@ type Entry struct {
 
 // Result is the outcome of a command or of a replication batch.
 type Result struct {
-	Refusal *Refusal // nil if it was accepted
+	Refusal *coded.Error // nil if it was accepted
 
 	// ID and Stamp identify the event that was written. If Dup is set, they identify the earlier event with the same
 	// idempotency key. ID is zero if no event was necessary.
@@ -32,61 +34,29 @@ type Result struct {
 	Progress uint64
 }
 
-// Code is the reason for a refusal. Its values match the client protocol's error codes.
-type Code string
-
-// The codes of refusals.
-const (
-	Forbidden  Code = "forbidden"
-	NotFound   Code = "not_found"
-	Conflict   Code = "conflict"
-	BadRequest Code = "bad_request"
-	TooLarge   Code = "too_large"
-	// Unsupported means that the log does not know the command until the region's upgrade is finalized, or that another
-	// voter or region runs an earlier version, which would lose a part of the request.
-	Unsupported Code = "unsupported"
-	// Moved means that the user's home is another region. That region may have accepted the same request already.
-	Moved Code = "moved"
-	// BacklogFull means that the log cannot store more until the database catches up, or its disk has space again. A
-	// log that was rolled back also returns this code, until it is recovered.
-	BacklogFull Code = "full"
-	// NotBackfilled means that the request needs an event that is still being copied here. Clients get unavailable.
-	NotBackfilled Code = "not_backfilled"
-	// WrongPosition means that the log is not at the position from which a batch, a backfill or a report of
-	// measurements continues. Clients never get it.
-	WrongPosition Code = "void"
-	// MissingEvents means that the log lacks events that precede the events in a batch from a link. Clients never get
-	// it.
-	MissingEvents Code = "missing"
-	// NameReserved means that a region is registering the name, or may already have registered it. Clients never get
-	// it.
-	NameReserved Code = "reserved"
-)
-
-// Refusal is the error for a request or batch that was not accepted.
-type Refusal struct {
-	Code Code
-	// Message is from package sentence if a chat user can cause the refusal, and otherwise names the field. No command
-	// depends on it, so voters of different versions may word it differently.
-	Message string
-	// With MissingEvents, Have is the log's current cursor in Conv, and Want is the cursor that it must reach first.
+// Missing is the cause of a refusal with the code coded.MissingEvents.
+type Missing struct {
+	Conv event.Conv
+	// Have is the log's current cursor in Conv, and Want is the cursor that it must reach first.
+	Have, Want event.Cursor
 	// UnknownConversation is set if the log does not have the conversation at all.
-	Conv                event.Conv
-	Have                event.Cursor
-	Want                event.Cursor
 	UnknownConversation bool
 }
 
-// Error returns the code and the message.
-func (r *Refusal) Error() string { return string(r.Code) + ": " + r.Message }
-
-func refuse(code Code, format string, args ...any) Result {
-	return refuseWith(code, fmt.Sprintf(format, args...))
+// Error names the conversation.
+func (m *Missing) Error() string {
+	return "events of " + m.Conv.String() + " are missing in this region"
 }
 
-// refuseWith returns a refusal whose message is complete, such as one from package sentence.
-func refuseWith(code Code, message string) Result {
-	return Result{Refusal: &Refusal{Code: code, Message: message}}
+// refuse returns a refusal that names the field. No command depends on a refusal's text, so voters of different
+// versions may word it differently.
+func refuse(code coded.Code, format string, args ...any) Result {
+	return Result{Refusal: coded.Errorf(code, format, args...)}
+}
+
+// refuseWith returns a refusal that a chat user can cause.
+func refuseWith(code coded.Code, text sentence.Text) Result {
+	return Result{Refusal: coded.New(code, text)}
 }
 
 // Apply applies entries in the order of the log, in a single write. It returns the results of each entry, in the

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -163,6 +164,6 @@ func (*txn) acceptUpgrade() (Result, error) { return Result{}, nil }
 
 // refuseForBacklog returns the refusal for an event that the log has no space for.
 func (*txn) refuseForBacklog() (Result, error) {
-	return refuse(BacklogFull, "the log has no room for messages: its disk is nearly full, "+
+	return refuse(coded.BacklogFull, "the log has no room for messages: its disk is nearly full, "+
 		"or the database is unavailable and its backlog is full"), nil
 }

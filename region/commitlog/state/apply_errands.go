@@ -3,6 +3,7 @@ package state
 import (
 	"crypto/sha256"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -21,7 +22,7 @@ func errandKey(x *logpb.Errand) []byte {
 // putErrand stores an errand, unless the shard has too many.
 func (t *txn) putErrand(x *logpb.Errand) (Result, error) {
 	if x.GetCommand() == nil || x.GetShard() >= t.s.meta.GetBootstrap().GetShards() {
-		return refuse(BadRequest, "errand: want a command for a shard of this region"), nil
+		return refuse(coded.BadRequest, "errand: want a command for a shard of this region"), nil
 	}
 
 	count := 0
@@ -30,7 +31,7 @@ func (t *txn) putErrand(x *logpb.Errand) (Result, error) {
 		return true, nil
 	})
 	if err != nil || count >= maxErrands {
-		return refuse(BacklogFull, "%d commands are waiting for unavailable shards already", count), err
+		return refuse(coded.BacklogFull, "%d commands are waiting for unavailable shards already", count), err
 	}
 	return Result{}, t.put(errandKey(x), x)
 }

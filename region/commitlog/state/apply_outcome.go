@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -27,7 +28,7 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 		return t.applyCommand(cmd)
 	}
 	if len(requestID) > maxRequest {
-		return refuse(BadRequest, "request: %d bytes, want up to %d", len(requestID), maxRequest), nil
+		return refuse(coded.BadRequest, "request: %d bytes, want up to %d", len(requestID), maxRequest), nil
 	}
 
 	outcomes := t.s.meta.GetOutcomes()
@@ -53,10 +54,10 @@ func (t *txn) applyOnce(cmd *logpb.Command) (Result, error) {
 		t.s.meta.Outcomes = outcomes
 	}
 	outcomes.Count++
-	return r, t.put(outcomeKey(outcomes.GetBucket(), requestID), toOutcome(r))
+	return r, t.put(outcomeKey(outcomes.GetBucket(), requestID), t.toOutcome(r))
 }
 
-func toOutcome(r Result) *logpb.Outcome {
+func (t *txn) toOutcome(r Result) *logpb.Outcome {
 	x := &logpb.Outcome{
 		Origin:   r.ID.Origin,
 		Seq:      r.ID.Seq,
@@ -67,9 +68,12 @@ func toOutcome(r Result) *logpb.Outcome {
 		Progress: r.Progress,
 	}
 	if r.Refusal != nil {
-		code, message := r.Refusal.Encode()
+		code, message := EncodeRefusal(r.Refusal)
 		x.Code = string(code)
 		x.Message = message
+	}
+	if r.Refusal != nil && t.version >= versionRefusalDetails {
+		x.Detail = r.Refusal.Detail()
 	}
 	return x
 }
@@ -83,7 +87,7 @@ func fromOutcome(x *logpb.Outcome) Result {
 		Progress: x.GetProgress(),
 	}
 	if x.GetCode() != "" {
-		r.Refusal = DecodeRefusal(Code(x.GetCode()), x.GetMessage())
+		r.Refusal = DecodeRefusal(coded.Code(x.GetCode()), x.GetMessage(), x.GetDetail())
 	}
 	return r
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -95,8 +96,8 @@ func TestLeavingTwiceSucceeds(t *testing.T) {
 	room := aa.room("a0", "a1")
 	aa.remove(room, "a1", "a1")
 	require.True(t, aa.remove(room, "a1", "a1").IsZero())
-	require.Equal(t, NotFound, aa.append(&logpb.Command{RemoveMembers: membership(room, "a2", "a2")})[0].Refusal.Code)
-	require.Equal(t, NotFound, aa.append(&logpb.Command{RemoveMembers: membership(room, "a1", "a0")})[0].Refusal.Code)
+	require.Equal(t, coded.NotFound, aa.append(&logpb.Command{RemoveMembers: membership(room, "a2", "a2")})[0].Refusal.Code)
+	require.Equal(t, coded.NotFound, aa.append(&logpb.Command{RemoveMembers: membership(room, "a1", "a0")})[0].Refusal.Code)
 }
 
 // Outcomes are kept for some minutes, and up to a maximum number.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -29,33 +30,33 @@ func TestRefusedCommandsChangeNothing(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		command *logpb.Command
-		code    Code
+		code    coded.Code
 	}{
-		{"nothing", &logpb.Command{}, Unsupported},
-		{"a conversation of 3 bytes", &logpb.Command{PostEvent: &logpb.Event{Conv: []byte("abc")}}, BadRequest},
-		{"a join that a user says", says("a0", event.KindJoin, "k", "a2", event.ID{}), BadRequest},
-		{"a dup that a user says", says("a0", event.KindDup, "k", "", id), BadRequest},
-		{"no kind", says("a0", "", "k", "x", event.ID{}), BadRequest},
-		{"no key", says("a0", event.KindMessage, "", "x", event.ID{}), BadRequest},
-		{"no UTF-8", says("a0", event.KindMessage, "k", "\xff", event.ID{}), BadRequest},
-		{"a long text", says("a0", event.KindMessage, "k", strings.Repeat("x", event.MaxText+1), event.ID{}), BadRequest},
-		{"other content under a key", says("a0", event.KindMessage, "said", "x", event.ID{}), Conflict},
-		{"a stranger", says("a2", event.KindMessage, "k", "x", event.ID{}), NotFound},
-		{"a reply to nothing", says("a0", event.KindMessage, "k", "x", event.ID{Origin: "aa.1", Seq: 99}), NotFound},
-		{"a deletion of nothing", says("a0", event.KindDelete, "k", "", event.ID{}), BadRequest},
-		{"an edit of another's message", says("a1", event.KindEdit, "k", "x", id), Forbidden},
-		{"an edit of an edit", says("a0", event.KindEdit, "k", "x", edit), BadRequest},
-		{"a deletion of another's message", says("a1", event.KindDelete, "k", "", id), Forbidden},
-		{"a deletion of a join", says("a0", event.KindDelete, "k", "", join), Forbidden},
-		{"a conversation of no kind", &logpb.Command{CreateConversation: &logpb.ConversationChange{Conv: make([]byte, 16), By: "a0"}}, BadRequest},
-		{"a room without its creator", &logpb.Command{CreateConversation: membership(event.Conv{1}, "a0", "a1")}, BadRequest},
-		{"a member without a home", &logpb.Command{AddMembers: &logpb.ConversationChange{Conv: room[:], By: "a0", Members: []*logpb.Member{{User: "a3"}}}}, BadRequest},
-		{"a stranger who adds", &logpb.Command{AddMembers: membership(room, "a2", "a2")}, NotFound},
-		{"a third one in a direct conversation", &logpb.Command{AddMembers: membership(dm, "a0", "b0")}, Forbidden},
-		{"an end to a direct conversation", &logpb.Command{RemoveMembers: membership(dm, "a0", "a1")}, Forbidden},
-		{"a removal by a member", &logpb.Command{RemoveMembers: membership(room, "a1", "a0")}, Forbidden},
-		{"a user without a name", &logpb.Command{RegisterUser: &logpb.UserHome{Home: "aa"}}, BadRequest},
-		{"a user without a home", &logpb.Command{RegisterUser: &logpb.UserHome{User: "a0"}}, BadRequest},
+		{"nothing", &logpb.Command{}, coded.Unsupported},
+		{"a conversation of 3 bytes", &logpb.Command{PostEvent: &logpb.Event{Conv: []byte("abc")}}, coded.BadRequest},
+		{"a join that a user says", says("a0", event.KindJoin, "k", "a2", event.ID{}), coded.BadRequest},
+		{"a dup that a user says", says("a0", event.KindDup, "k", "", id), coded.BadRequest},
+		{"no kind", says("a0", "", "k", "x", event.ID{}), coded.BadRequest},
+		{"no key", says("a0", event.KindMessage, "", "x", event.ID{}), coded.BadRequest},
+		{"no UTF-8", says("a0", event.KindMessage, "k", "\xff", event.ID{}), coded.BadRequest},
+		{"a long text", says("a0", event.KindMessage, "k", strings.Repeat("x", event.MaxText+1), event.ID{}), coded.BadRequest},
+		{"other content under a key", says("a0", event.KindMessage, "said", "x", event.ID{}), coded.Conflict},
+		{"a stranger", says("a2", event.KindMessage, "k", "x", event.ID{}), coded.NotFound},
+		{"a reply to nothing", says("a0", event.KindMessage, "k", "x", event.ID{Origin: "aa.1", Seq: 99}), coded.NotFound},
+		{"a deletion of nothing", says("a0", event.KindDelete, "k", "", event.ID{}), coded.BadRequest},
+		{"an edit of another's message", says("a1", event.KindEdit, "k", "x", id), coded.Forbidden},
+		{"an edit of an edit", says("a0", event.KindEdit, "k", "x", edit), coded.BadRequest},
+		{"a deletion of another's message", says("a1", event.KindDelete, "k", "", id), coded.Forbidden},
+		{"a deletion of a join", says("a0", event.KindDelete, "k", "", join), coded.Forbidden},
+		{"a conversation of no kind", &logpb.Command{CreateConversation: &logpb.ConversationChange{Conv: make([]byte, 16), By: "a0"}}, coded.BadRequest},
+		{"a room without its creator", &logpb.Command{CreateConversation: membership(event.Conv{1}, "a0", "a1")}, coded.BadRequest},
+		{"a member without a home", &logpb.Command{AddMembers: &logpb.ConversationChange{Conv: room[:], By: "a0", Members: []*logpb.Member{{User: "a3"}}}}, coded.BadRequest},
+		{"a stranger who adds", &logpb.Command{AddMembers: membership(room, "a2", "a2")}, coded.NotFound},
+		{"a third one in a direct conversation", &logpb.Command{AddMembers: membership(dm, "a0", "b0")}, coded.Forbidden},
+		{"an end to a direct conversation", &logpb.Command{RemoveMembers: membership(dm, "a0", "a1")}, coded.Forbidden},
+		{"a removal by a member", &logpb.Command{RemoveMembers: membership(room, "a1", "a0")}, coded.Forbidden},
+		{"a user without a name", &logpb.Command{RegisterUser: &logpb.UserHome{Home: "aa"}}, coded.BadRequest},
+		{"a user without a home", &logpb.Command{RegisterUser: &logpb.UserHome{User: "a0"}}, coded.BadRequest},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r := aa.append(test.command)[0]
@@ -87,22 +88,22 @@ func TestInvalidReplicationBatchIsRefusedWhole(t *testing.T) {
 	for _, test := range []struct {
 		name  string
 		batch *logpb.ReplicationBatch
-		code  Code
+		code  coded.Code
 	}{
-		{"nobody's", &logpb.ReplicationBatch{After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, BadRequest},
-		{"its own", &logpb.ReplicationBatch{Origin: bb.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, BadRequest},
-		{"backwards", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at - 1, Items: []*logpb.ReplicationItem{item}}, BadRequest},
-		{"from elsewhere", &logpb.ReplicationBatch{Origin: aa.origin, After: at - 1, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, WrongPosition},
-		{"of an earlier bootstrap", &logpb.ReplicationBatch{Origin: "aa.0", After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, WrongPosition},
-		{"an empty item", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {}}}, BadRequest},
-		{"no event", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {Event: bad}}}, BadRequest},
+		{"nobody's", &logpb.ReplicationBatch{After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, coded.BadRequest},
+		{"its own", &logpb.ReplicationBatch{Origin: bb.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, coded.BadRequest},
+		{"backwards", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at - 1, Items: []*logpb.ReplicationItem{item}}, coded.BadRequest},
+		{"from elsewhere", &logpb.ReplicationBatch{Origin: aa.origin, After: at - 1, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, coded.WrongPosition},
+		{"of an earlier bootstrap", &logpb.ReplicationBatch{Origin: "aa.0", After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item}}, coded.WrongPosition},
+		{"an empty item", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {}}}, coded.BadRequest},
+		{"no event", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {Event: bad}}}, coded.BadRequest},
 		{"an introduction to nobody", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{
 			item, {Snapshot: &logpb.ConversationSnapshot{Conv: make([]byte, 16), Memberships: []*logpb.Membership{{}}}},
-		}}, BadRequest},
+		}}, coded.BadRequest},
 		{"an introduction with heads out of order", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{
 			item, {Snapshot: &logpb.ConversationSnapshot{Conv: make([]byte, 16), Heads: []*logpb.Pos{{Origin: "bb.1", Seq: 1}, {Origin: "aa.1", Seq: 1}}}},
-		}}, BadRequest},
-		{"an introduction to nothing", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {Snapshot: &logpb.ConversationSnapshot{}}}}, BadRequest},
+		}}, coded.BadRequest},
+		{"an introduction to nothing", &logpb.ReplicationBatch{Origin: aa.origin, After: at, Upto: at + 1, Items: []*logpb.ReplicationItem{item, {Snapshot: &logpb.ConversationSnapshot{}}}}, coded.BadRequest},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			r := bb.apply(&logpb.Entry{Replicated: test.batch})[0]

@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -44,7 +45,7 @@ func (t *txn) shareBlocks(c *conversation) error {
 func (t *txn) createDirect(c *conversation, by string, members []event.Member) (Result, error) {
 	hasBlocked, isBlocked, err := t.blocksBetween(c.id, by)
 	if err != nil || isBlocked {
-		return refuseWith(Forbidden, sentence.ConversationCannotStart), err
+		return refuseWith(coded.Forbidden, sentence.ConversationCannotStart), err
 	}
 
 	r, err := t.changeMembers(c, by, event.KindJoin, members)
@@ -60,7 +61,7 @@ func (t *txn) createDirect(c *conversation, by string, members []event.Member) (
 // changeDirect is changeDMSettings, and blocks or unblocks in the other conversation of the two users as well.
 func (t *txn) changeDirect(c *conversation, user, kind string) (Result, error) {
 	if t.isGroup(c.id) && (kind == BlockUser || kind == UnblockUser) {
-		return refuseWith(Forbidden, sentence.GroupCannotBlock), nil
+		return refuseWith(coded.Forbidden, sentence.GroupCannotBlock), nil
 	}
 
 	other, err := t.otherDirect(c)
@@ -92,7 +93,7 @@ func (t *txn) changeDMSettings(c *conversation, user, kind string) (Result, erro
 		settings.Blocks = kind == BlockUser
 		changed = fieldBlocks
 	default:
-		return refuse(BadRequest, "kind: %q, want %s, %s, %s or %s",
+		return refuse(coded.BadRequest, "kind: %q, want %s, %s, %s or %s",
 			kind, LeaveDM, ReopenDM, BlockUser, UnblockUser), nil
 	}
 
@@ -201,7 +202,7 @@ func (t *txn) applyDMSettings(c *conversation, user string, settings *logpb.DMSe
 
 // checkBlocks refuses a message in a direct conversation if either user has blocked the other. A blocked user learns
 // only that the message cannot be sent.
-func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
+func (t *txn) checkBlocks(c *conversation, from string) (*coded.Error, error) {
 	if t.version < versionDMSettings || !c.hasBlocks || t.isGroup(c.id) {
 		return nil, nil
 	}
@@ -211,15 +212,15 @@ func (t *txn) checkBlocks(c *conversation, from string) (*Refusal, error) {
 	case err != nil:
 		return nil, err
 	case hasBlocked:
-		return refuseWith(Forbidden, sentence.UserBlocked).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.UserBlocked).Refusal, nil
 	case isBlocked:
-		return refuseWith(Forbidden, sentence.MessageRejected).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.MessageRejected).Refusal, nil
 	}
 	return nil, nil
 }
 
 // checkBlocksFor is checkBlocks for an event. Both users may still delete their messages: see event_read_only.go.
-func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*Refusal, error) {
+func (t *txn) checkBlocksFor(c *conversation, e *event.Event) (*coded.Error, error) {
 	cannotPost, err := t.checkBlocks(c, e.From)
 	if err != nil || cannotPost == nil || e.Kind != event.KindDelete {
 		return cannotPost, err

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -26,7 +27,7 @@ func TestBlockHoldsInAllRegions(t *testing.T) {
 		aa.pull(bb, all, true)
 		bb.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: dm[:], User: "b0", Upto: logpb.FromCursor(event.Cursor{{Origin: aa.origin, Seq: 1}})}})
 		aa.pull(bb, all, true)
-		require.Equal(t, Forbidden, aa.append(say)[0].Refusal.Code)
+		require.Equal(t, coded.Forbidden, aa.append(say)[0].Refusal.Code)
 		bb.do(stand(UnblockUser))
 		aa.pull(bb, all, true)
 		aa.do(say)

@@ -3,6 +3,8 @@ package state
 import (
 	"fmt"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -27,9 +29,9 @@ func (t *txn) checkGroup(id event.Conv, kind string, members []*logpb.Member) er
 }
 
 // refuseDirect refuses an action that only rooms allow. It takes the sentences for a group and for a direct message.
-func (c *conversation) refuseDirect(inGroup, inDirect string) Result {
+func (c *conversation) refuseDirect(inGroup, inDirect sentence.Text) Result {
 	if c.id.IsGroup() {
-		return refuseWith(Forbidden, inGroup)
+		return refuseWith(coded.Forbidden, inGroup)
 	}
-	return refuseWith(Forbidden, inDirect)
+	return refuseWith(coded.Forbidden, inDirect)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -15,7 +16,7 @@ import (
 func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, actor, err := t.memberOf(id, m.GetBy())
@@ -39,7 +40,7 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 		if isReturn, err := t.isReturnByOwnBot(membership, m.GetBy()); err != nil {
 			return Result{}, err
 		} else if isReturn {
-			return refuseWith(Forbidden, sentence.BotCannotAddCreator), nil
+			return refuseWith(coded.Forbidden, sentence.BotCannotAddCreator), nil
 		}
 		if membership == nil || membership.GetLeft() {
 			member.Role = event.RoleMember
@@ -67,7 +68,7 @@ func (t *txn) addMembers(m *logpb.ConversationChange) (Result, error) {
 func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	isByBot, err := t.isBot(m.GetBy())
@@ -99,14 +100,14 @@ func (t *txn) removeMembers(m *logpb.ConversationChange) (Result, error) {
 	var removed []event.Member
 	for _, member := range uniqueMembers(m.GetMembers()) {
 		if isAllowed, err := t.mayRemove(c, actor, member.User); err != nil || !isAllowed {
-			return refuseWith(Forbidden, sentence.OnlyOwnersRemove(member.User)), err
+			return refuseWith(coded.Forbidden, sentence.OnlyOwnersRemove(member.User)), err
 		}
 		membership, err := t.membership(c, member.User)
 		if err != nil {
 			return Result{}, err
 		}
 		if membership == nil {
-			return refuseWith(NotFound, sentence.UserNeverMember(member.User)), nil
+			return refuseWith(coded.NotFound, sentence.UserNeverMember(member.User)), nil
 		}
 		if !membership.GetLeft() || mustRecord {
 			removed = append(removed, logpb.ToMembers([]*logpb.Member{membership.GetMember()})...)
@@ -193,7 +194,7 @@ func (t *txn) writeMemberEvent(c *conversation, e *event.Event) (Result, error) 
 	changed := e.Members
 	e.Text = memberNames(changed)
 	if len(e.Text) > event.MaxText {
-		return refuse(BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total",
+		return refuse(coded.BadRequest, "users: %d at once: want fewer, with names of at most %d bytes in total",
 			len(changed), event.MaxText), nil
 	}
 

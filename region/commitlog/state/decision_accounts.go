@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -59,10 +60,10 @@ func countDeactivations(a *logpb.Account) (n uint32) {
 }
 
 // Decide adds a decision to an account that was read from a shard. origin identifies the log that makes the decision,
-// and at is in Unix milliseconds. It returns a Refusal if the account has too many decisions.
+// and at is in Unix milliseconds. It returns a refusal if the account has too many decisions.
 func Decide(a *logpb.Account, origin string, at int64, basis *logpb.Basis, changes ...*logpb.RightChange) error {
 	if basis.GetRank() == logpb.Basis_ADMINISTRATOR && !hasRoomFor(a, &logpb.Decision{Changes: changes}) {
-		return refuseWith(Conflict, sentence.AccountChangedTooOften).Refusal
+		return refuseWith(coded.Conflict, sentence.AccountChangedTooOften).Refusal
 	}
 
 	seq := uint64(max(at, 2))

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -55,7 +56,7 @@ func (t *txn) actAsMember(c *conversation, m *logpb.Member) error {
 
 // actAsAdministrator is actAs for an administrator, or for an operator if user is "". The request may come from a
 // region that hasn't yet learned that the user has lost the role.
-func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
+func (t *txn) actAsAdministrator(user string) (*coded.Error, error) {
 	if user == "" || t.version < versionDecisions {
 		return nil, nil
 	}
@@ -67,8 +68,8 @@ func (t *txn) actAsAdministrator(user string) (*Refusal, error) {
 }
 
 // NotAdministrator is the refusal for a user who lacks the administrator role.
-func NotAdministrator() *Refusal {
-	return refuse(Forbidden, "Only administrators can do this.").Refusal
+func NotAdministrator() *coded.Error {
+	return refuse(coded.Forbidden, "Only administrators can do this.").Refusal
 }
 
 // addBasis adds the basis of the current command to an event that is a decision.

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -23,7 +24,7 @@ func (s *testRegion) names(conv event.Conv) (names []string) {
 }
 
 // try applies a command, and returns the code of its refusal or "".
-func (s *testRegion) try(cmd *logpb.Command) Code {
+func (s *testRegion) try(cmd *logpb.Command) coded.Code {
 	if r := s.append(cmd)[0]; r.Refusal != nil {
 		return r.Refusal.Code
 	}
@@ -64,18 +65,18 @@ func TestBotsLeaveARoomWithTheirCreator(t *testing.T) {
 			}
 			aa.w.replicateAll(true)
 			require.Len(t, aa.w.said[room], written)
-			require.Equal(t, NotFound, bb.try(&logpb.Command{AddMembers: membership(room, "b0:reader", "b0")}))
+			require.Equal(t, coded.NotFound, bb.try(&logpb.Command{AddMembers: membership(room, "b0:reader", "b0")}))
 
 			aa.add(room, "a0", "b0:reader") // knowing that its creator has left
 			aa.w.replicateAll(true)
 			require.Contains(t, cc.names(room), "b0:reader")
-			require.Equal(t, Forbidden, bb.try(&logpb.Command{AddMembers: membership(room, "b0:reader", "b0")}))
+			require.Equal(t, coded.Forbidden, bb.try(&logpb.Command{AddMembers: membership(room, "b0:reader", "b0")}))
 		})
 	}
 }
 
 func TestBotCannotInviteItsCreatorBack(t *testing.T) {
-	for version, refused := range map[uint32]Code{3: "", 4: Forbidden} {
+	for version, refused := range map[uint32]coded.Code{3: "", 4: coded.Forbidden} {
 		rs := newTestRegions(t, "aa")
 		aa := rs.at("aa")
 		aa.version = version
@@ -86,7 +87,7 @@ func TestBotCannotInviteItsCreatorBack(t *testing.T) {
 		require.Equal(t, refused, aa.try(follow(room, "a1:bot", "a1")))
 		if version >= versionGrants {
 			both := &logpb.Joins{Conv: room[:], Secret: "a1:bot", Members: membership(room, "", "a2", "a1").GetMembers()}
-			require.Equal(t, Forbidden, aa.try(&logpb.Command{Joins: both}))
+			require.Equal(t, coded.Forbidden, aa.try(&logpb.Command{Joins: both}))
 			require.Empty(t, aa.try(follow(room, "a1:bot", "a2")), "the rest of the batch is retried singly")
 			require.Equal(t, []string{"a0", "a1:bot", "a2"}, aa.names(room))
 		}
@@ -103,7 +104,7 @@ func TestInvitationEndsForGoodWhenItsMakerLeaves(t *testing.T) {
 		aa.remove(room, "a0", "b0")
 		aa.add(room, "a0", "b0")
 		aa.w.replicateAll(true)
-		require.Equal(t, NotFound, bb.try(follow(room, "b0", "c0")))
+		require.Equal(t, coded.NotFound, bb.try(follow(room, "b0", "c0")))
 		require.Empty(t, bb.try(follow(room, "b1", "c0")))
 	})
 }
@@ -249,7 +250,7 @@ func TestEntriesOfVersion3EndNothingWithAMember(t *testing.T) {
 	aa.add(room, "a0:bot", "a0")
 	require.Empty(t, aa.try(follow(room, "a0", "a2")))
 	aa.remove(room, "a0", "a0")
-	require.Equal(t, Forbidden, aa.try(&logpb.Command{RemoveMembers: membership(room, "a1", "a0:bot")}))
+	require.Equal(t, coded.Forbidden, aa.try(&logpb.Command{RemoveMembers: membership(room, "a1", "a0:bot")}))
 
 	rs.replicateAll(true)
 	for _, s := range []*testRegion{aa, bb} {
@@ -274,29 +275,31 @@ func TestPeopleInheritARoomBeforeBots(t *testing.T) {
 	interleave(t, "a bot has the role", func(t *testing.T, aa, _, _, _ *testRegion) {
 		room := aa.room("a0", "a1", "a2", "a8:bot", "a9:bot")
 		aa.do(role(room, "a0", event.RoleOwner, "a9:bot"))
-		remove := func(by, user string) Code { return aa.try(&logpb.Command{RemoveMembers: membership(room, by, user)}) }
-		require.Equal(t, Forbidden, remove("a2", "a9:bot"), "a person owns the room")
+		remove := func(by, user string) coded.Code {
+			return aa.try(&logpb.Command{RemoveMembers: membership(room, by, user)})
+		}
+		require.Equal(t, coded.Forbidden, remove("a2", "a9:bot"), "a person owns the room")
 		aa.remove(room, "a0", "a0")
-		require.Equal(t, Forbidden, remove("a2", "a1"))
-		require.Equal(t, Forbidden, remove("a8:bot", "a9:bot"))
+		require.Equal(t, coded.Forbidden, remove("a2", "a1"))
+		require.Equal(t, coded.Forbidden, remove("a8:bot", "a9:bot"))
 		require.Empty(t, remove("a2", "a9:bot"))
 		require.Equal(t, []string{"a1"}, aa.owners(room))
 	})
 }
 
 func TestBlockedUserCanOnlyDeleteTheirMessages(t *testing.T) {
-	for version, refused := range map[uint32]Code{3: "", 4: Forbidden} {
+	for version, refused := range map[uint32]coded.Code{3: "", 4: coded.Forbidden} {
 		rs := newTestRegions(t, "aa")
 		aa, dm := rs.at("aa"), event.Direct("a0", "a1")
 		aa.version = version
 		create := membership(dm, "a0", "a0", "a1")
 		create.Kind = event.ConvDM
 		aa.do(&logpb.Command{CreateConversation: create})
-		change := func(by, kind string, id event.ID) Code {
+		change := func(by, kind string, id event.ID) coded.Code {
 			pos := &logpb.Pos{Origin: id.Origin, Seq: id.Seq}
 			return aa.try(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: dm[:], By: by, Kind: kind, Event: pos}})
 		}
-		remove := func(key string, id event.ID, x *logpb.Event) Code {
+		remove := func(key string, id event.ID, x *logpb.Event) coded.Code {
 			x.Conv, x.From, x.Key, x.Kind, x.RefOrigin, x.RefSeq = dm[:], "a1", key, event.KindDelete, id.Origin, id.Seq
 			return aa.try(&logpb.Command{PostEvent: x})
 		}

@@ -10,6 +10,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -24,7 +25,7 @@ import (
 // Basis.since_ts holds the time of the grant.
 
 // administratorWarrant returns the warrant for the next row. It returns nil for an operator, whose name is "".
-func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *Refusal, error) {
+func (t *txn) administratorWarrant(user string) (*logpb.Warrant, *coded.Error, error) {
 	if user == "" || t.version < versionDecisions {
 		return nil, nil, nil
 	}

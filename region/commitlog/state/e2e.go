@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -18,7 +19,7 @@ func (t *txn) isEncrypted(c *conversation) bool {
 
 // checkCiphertext refuses a user's event in an encrypted conversation if it contains anything that the server could
 // read.
-func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
+func (t *txn) checkCiphertext(c *conversation, e *event.Event) *coded.Error {
 	if !t.isEncrypted(c) {
 		return nil
 	}
@@ -36,16 +37,16 @@ func (t *txn) checkCiphertext(c *conversation, e *event.Event) *Refusal {
 	// A file without a size is missing, which has its own refusal.
 	isPlainFile := func(f event.File) bool { return f.Size > 0 && f.Type != event.CiphertextType }
 	if isPlain || slices.ContainsFunc(e.Files, isPlainFile) {
-		return refuseWith(Forbidden, sentence.MessageNotEncrypted).Refusal
+		return refuseWith(coded.Forbidden, sentence.MessageNotEncrypted).Refusal
 	}
 	return nil
 }
 
 // checkMemberLimit refuses a join that would give an encrypted room too many members. Joins in several regions at once
 // may exceed the limit together. They stand, because clients can encrypt to any number.
-func (t *txn) checkMemberLimit(c *conversation, joining int) *Refusal {
+func (t *txn) checkMemberLimit(c *conversation, joining int) *coded.Error {
 	if !t.isEncrypted(c) || c.memberCount()+joining <= event.MaxEncryptedMembers {
 		return nil
 	}
-	return refuseWith(TooLarge, sentence.EncryptedRoomFull(event.MaxEncryptedMembers)).Refusal
+	return refuseWith(coded.TooLarge, sentence.EncryptedRoomFull(event.MaxEncryptedMembers)).Refusal
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -43,9 +44,9 @@ func checkSignedSet(x *logpb.SignedSet) error {
 
 // planSignedSet plans to merge part of a signed set from another region, or from the database. No quota applies: each
 // region has enforced its own.
-func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *Refusal {
+func (p *itemPlan) planSignedSet(x *logpb.SignedSet) *coded.Error {
 	if err := checkSignedSet(x); err != nil {
-		return refuse(BadRequest, "record set: %v", err).Refusal
+		return refuse(coded.BadRequest, "record set: %v", err).Refusal
 	}
 
 	key := string(setKey(tableSignedSet, x))

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -131,7 +132,7 @@ func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 	if len(m.GetConv()) > 0 {
 		conv, err := event.ConvFromBytes(m.GetConv())
 		if err != nil || !conv.IsEncrypted() {
-			return refuse(BadRequest, "conv: want an encrypted conversation"), nil
+			return refuse(coded.BadRequest, "conv: want an encrypted conversation"), nil
 		}
 		if _, member, err := t.memberOf(conv, m.GetUser()); err != nil || member == nil {
 			return refuseNotMember(conv), err
@@ -167,7 +168,7 @@ func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 		x.Replaced = t.timeAfter(set, stored)
 		x.Records = newSignedRecords(m, nil)
 	default:
-		return refuse(TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
+		return refuse(coded.TooLarge, "records: the set is full: want at most %d records with %d bytes from one user",
 			limit.records, limit.bytes), nil
 	}
 
@@ -176,7 +177,7 @@ func (t *txn) addSignedRecords(m *logpb.AddRecords) (Result, error) {
 		record.Ts = max(t.now, x.GetReplaced()+1, set.GetReplaced()+1, set.GetErased()+1)
 	}
 	if err := checkSignedSet(x); err != nil {
-		return refuse(BadRequest, "records: %v", err), nil
+		return refuse(coded.BadRequest, "records: %v", err), nil
 	}
 
 	return Result{}, cmp.Or(t.mergeSignedSet(x, ""), t.updateDigest(x))
@@ -227,7 +228,7 @@ func (t *txn) timeAfter(set *logpb.SignedSet, records []*logpb.SignedRecord) int
 func (t *txn) eraseSignedRecords(user string) (Result, error) {
 	x := &logpb.SignedSet{User: user}
 	if err := checkSignedSet(x); err != nil {
-		return refuse(BadRequest, "erase: %v", err), nil
+		return refuse(coded.BadRequest, "erase: %v", err), nil
 	}
 
 	stored, err := t.signedRecords(x)
@@ -246,7 +247,7 @@ func (t *txn) eraseSignedRecords(user string) (Result, error) {
 func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
 	x := &logpb.SignedSet{User: m.GetUser()}
 	if err := checkSignedSet(x); err != nil {
-		return refuse(BadRequest, "keep: %v", err), nil
+		return refuse(coded.BadRequest, "keep: %v", err), nil
 	}
 
 	set, setErr := t.signedSet(x)
@@ -270,7 +271,7 @@ func (t *txn) keepSignedRecords(m *logpb.SignedSet) (Result, error) {
 		}
 	}
 	if size > MaxKeptBytes {
-		return refuse(TooLarge, "keep: records with %d bytes: want at most %d", size, MaxKeptBytes), nil
+		return refuse(coded.TooLarge, "keep: records with %d bytes: want at most %d", size, MaxKeptBytes), nil
 	}
 
 	for _, record := range x.GetRecords() {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -27,14 +28,14 @@ var (
 func (t *txn) checkReserve(m *logpb.AddRecords, stored, added []*logpb.SignedRecord) (Result, error) {
 	user := m.GetUser()
 	if !userCeiling.allows(user, stored, added) {
-		return refuse(TooLarge, "records: the set is full, and its reserve can't be renewed again: "+
+		return refuse(coded.TooLarge, "records: the set is full, and its reserve can't be renewed again: "+
 			"want at most %d records with %d bytes", userCeiling.records, userCeiling.bytes), nil
 	}
 
 	renewed, renewalErr := t.reserveRenewal(user)
 	isRevoked, err := t.isTokenRevoked(user, m.GetReserve()) // a request may have been in flight during the renewal
 	if err = cmp.Or(err, renewalErr); err != nil || isRevoked {
-		return refuse(Forbidden, "token: revoked"), err
+		return refuse(coded.Forbidden, "token: revoked"), err
 	}
 
 	first := quota{records: userQuota.records + userReserve.records, bytes: userQuota.bytes + userReserve.bytes}
@@ -42,7 +43,7 @@ func (t *txn) checkReserve(m *logpb.AddRecords, stored, added []*logpb.SignedRec
 	if first.allows(user, stored, added) || userReserve.allows(user, recent, added) {
 		return Result{}, nil
 	}
-	return refuse(TooLarge, "records: the set is full, and so is its reserve of %d records with %d bytes: "+
+	return refuse(coded.TooLarge, "records: the set is full, and so is its reserve of %d records with %d bytes: "+
 		"sign out everywhere to renew it", userReserve.records, userReserve.bytes), nil
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -58,7 +59,7 @@ func TestRecordsOfARoomReachExactlyItsReplicas(t *testing.T) {
 	aa.do(upload("a0", room[:], "signed-1"))
 	aa.w.replicateAll(false)
 	requireSet(t, set, nil, cc)
-	require.Equal(t, NotFound, aa.try(upload("a1", room[:], "stranger")))
+	require.Equal(t, coded.NotFound, aa.try(upload("a1", room[:], "stranger")))
 
 	bb.do(upload("b0", room[:], "signed-2")) // bb doesn't know of the replica in cc, and cc can't reach bb
 	aa.add(room, "a0", "c0")
@@ -105,8 +106,8 @@ func TestMemberCannotCrowdOutTheRecordsOfOthers(t *testing.T) {
 	room := aa.encryptedRoom("a0", "a1", "a1:bot")
 	full := largest(conversationQuota.bytes / event.MaxRecord)
 	aa.do(upload("a1", room[:], full...))
-	require.Equal(t, TooLarge, aa.try(upload("a1", room[:], "more")))
-	require.Equal(t, TooLarge, aa.try(upload("a1:bot", room[:], "more")))
+	require.Equal(t, coded.TooLarge, aa.try(upload("a1", room[:], "more")))
+	require.Equal(t, coded.TooLarge, aa.try(upload("a1:bot", room[:], "more")))
 	aa.do(upload("a1", room[:], full[0]))
 	aa.do(upload("a0", room[:], "removal"))
 }
@@ -129,7 +130,7 @@ func TestFullSetIsReplacedAtVersion4InAllRegions(t *testing.T) {
 
 	large := largest(userQuota.bytes / event.MaxRecord)
 	aa.do(upload("a0", nil, large[1:]...))
-	require.Equal(t, TooLarge, aa.try(upload("a0", nil, large[0])))
+	require.Equal(t, coded.TooLarge, aa.try(upload("a0", nil, large[0])))
 	replace("root", large[0])
 	aa.w.replicateAll(false)
 	bb.apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Database: true, Items: stale}})

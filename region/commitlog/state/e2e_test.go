@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -37,18 +38,18 @@ func TestEncryptedRoomAdmitsAHundredMembers(t *testing.T) {
 		users = append(users, fmt.Sprint("a", i))
 	}
 	room := event.EncryptedRoom("a0", "k", "")
-	require.Equal(t, TooLarge, aa.try(&logpb.Command{CreateConversation: membership(room, "a0", users...)}))
+	require.Equal(t, coded.TooLarge, aa.try(&logpb.Command{CreateConversation: membership(room, "a0", users...)}))
 	aa.encryptedRoom(users[:event.MaxEncryptedMembers]...)
 	invitation := &logpb.Invitation{Conv: room[:], Secret: "s", By: "a0", Uses: 5, Expires: aa.clock + 1000}
 	aa.do(&logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation}})
 	add := membership(room, "a0", "b0")
 	join := &logpb.Command{Joins: &logpb.Joins{Conv: room[:], Secret: "s", Members: add.GetMembers()}}
-	require.Equal(t, TooLarge, aa.try(&logpb.Command{AddMembers: add}))
-	require.Equal(t, TooLarge, aa.try(join))
+	require.Equal(t, coded.TooLarge, aa.try(&logpb.Command{AddMembers: add}))
+	require.Equal(t, coded.TooLarge, aa.try(join))
 	aa.remove(room, "a0", "a1")
 	aa.do(join)
 
-	for setting, want := range map[string]Code{event.SettingPublic: Forbidden, event.SettingDefault: Conflict} {
+	for setting, want := range map[string]coded.Code{event.SettingPublic: coded.Forbidden, event.SettingDefault: coded.Conflict} {
 		change := &logpb.ConversationChange{Conv: room[:], Settings: []string{setting}}
 		require.Equal(t, want, aa.try(&logpb.Command{AdministerRoom: change}))
 	}
@@ -66,7 +67,7 @@ func TestBlockHoldsInAConversationCreatedAcrossAPartition(t *testing.T) {
 		require.NoError(t, err)
 		require.True(t, v.HasBlocked)
 	}
-	require.Equal(t, Forbidden, bb.try(encryptedMessage(encrypted, "b0", "blocked")))
+	require.Equal(t, coded.Forbidden, bb.try(encryptedMessage(encrypted, "b0", "blocked")))
 
 	aa.later(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: encrypted[:], By: "a0", Kind: UnblockUser}})
 	aa.w.replicateAll(false)
@@ -79,7 +80,7 @@ func TestBlockedUserCannotStartTheOtherConversation(t *testing.T) {
 	_, encrypted := aa.direct().DirectPair()
 	aa.changeDirect(BlockUser)
 	aa.w.replicateAll(false)
-	require.Equal(t, Forbidden, bb.try(directCreation(encrypted, "b0", "a0")))
+	require.Equal(t, coded.Forbidden, bb.try(directCreation(encrypted, "b0", "a0")))
 }
 
 func TestBothUsersCreateTheEncryptedConversationDuringAPartition(t *testing.T) {

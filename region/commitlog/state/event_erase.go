@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -16,7 +17,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 		err = event.CheckUser(x.GetUser())
 	}
 	if err != nil {
-		return refuse(BadRequest, "erase: %v", err), nil
+		return refuse(coded.BadRequest, "erase: %v", err), nil
 	}
 
 	c, err := t.loadConversation(id)
@@ -71,7 +72,7 @@ func (t *txn) eraseEvents(x *logpb.EraseEvents) (Result, error) {
 
 		t.assignSeq(c, e)
 		if err := e.Check(); err != nil {
-			return refuse(BadRequest, "erase: %v", err), nil
+			return refuse(coded.BadRequest, "erase: %v", err), nil
 		}
 
 		source := eventSource{unusedKey: dbKey}

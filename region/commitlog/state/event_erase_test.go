@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -69,8 +70,8 @@ func TestFormerHomeRefusesMessages(t *testing.T) {
 		rs.replicateAll(true)
 	}
 	r := aa.append(&logpb.Command{PostEvent: &logpb.Event{Conv: room[:], From: "a0", Key: "late", Kind: event.KindMessage, Text: "late"}})[0]
-	require.Equal(t, Moved, r.Refusal.Code)
+	require.Equal(t, coded.Moved, r.Refusal.Code)
 	rs.at("bb").say(room, "a0", "late")
 	r = aa.append(&logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "aa", Moves: 3}})[0]
-	require.Equal(t, Conflict, r.Refusal.Code, "only their home sends them elsewhere")
+	require.Equal(t, coded.Conflict, r.Refusal.Code, "only their home sends them elsewhere")
 }

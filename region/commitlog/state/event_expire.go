@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -33,7 +34,7 @@ func (t *txn) expireEvents(convs [][]byte) (Result, error) {
 	for remaining := maxExpired; remaining > 0 && result.Progress < uint64(len(convs)); result.Progress++ {
 		id, err := event.ConvFromBytes(convs[result.Progress])
 		if err != nil {
-			return refuse(BadRequest, "conv: %v", err), nil
+			return refuse(coded.BadRequest, "conv: %v", err), nil
 		}
 		examined, err := t.expireIn(id, installation, remaining)
 		if err != nil || examined == remaining {

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -26,10 +27,10 @@ func (t *txn) filesOf(x *logpb.Event) []event.File {
 
 // refuseMissingFiles refuses files that the sender has not uploaded: a session that does not find a file passes on only
 // its ID.
-func refuseMissingFiles(files []event.File) *Refusal {
+func refuseMissingFiles(files []event.File) *coded.Error {
 	for i := range files {
 		if files[i].Name == "" {
-			return refuseWith(NotFound, sentence.FileUploadGone(files[i].ID)).Refusal
+			return refuseWith(coded.NotFound, sentence.FileUploadGone(files[i].ID)).Refusal
 		}
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -91,7 +92,7 @@ func TestFilesNeedAnUploadAndVersion3(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, e.Files)
 	aa.version = Version
-	require.Equal(t, NotFound, send("none", event.File{ID: "aa.2"}).Refusal.Code)
+	require.Equal(t, coded.NotFound, send("none", event.File{ID: "aa.2"}).Refusal.Code)
 	first := send("k", whole)
 	require.Nil(t, first.Refusal)
 	again := send("k", event.File{ID: "aa.1"}) // deleted meanwhile

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -84,7 +85,7 @@ func (c *conversation) mergeImported(x *logpb.Imported) {
 func (t *txn) importHistory(x *logpb.Import) (Result, error) {
 	id, err := t.checkImport(x)
 	if err != nil {
-		return refuse(BadRequest, "import: %v", err), nil
+		return refuse(coded.BadRequest, "import: %v", err), nil
 	}
 
 	c, err := t.loadConversation(id)
@@ -92,13 +93,13 @@ func (t *txn) importHistory(x *logpb.Import) (Result, error) {
 	case err != nil:
 		return Result{}, err
 	case c == nil && (len(x.GetMembers()) == 0 || x.GetMembers()[0].GetHome() != t.s.region):
-		return refuse(NotFound, "conversation %s is not in %s", id, t.s.region), nil
+		return refuse(coded.NotFound, "conversation %s is not in %s", id, t.s.region), nil
 	case c != nil && (c.settings.IsDeleted() || !isOnlyImported(c.latestStamp, c.imported)):
-		return refuse(Conflict, "conversation %s is in use, so it can't take older messages", id), nil
+		return refuse(coded.Conflict, "conversation %s is in use, so it can't take older messages", id), nil
 	case c != nil && (len(c.heads) == 0 || c.imported == nil):
 		return refuseRestoring(), nil
 	case c != nil && c.membersAt(t.s.region) == 0:
-		return refuse(NotFound, "conversation %s has left %s", id, t.s.region), nil
+		return refuse(coded.NotFound, "conversation %s has left %s", id, t.s.region), nil
 	}
 
 	t.importedAt = x.GetCreated()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -31,7 +32,7 @@ func (t *txn) letsMembersPin(c *conversation) bool {
 func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	id := pinnedID(m.GetEvent())
 	if err := event.CheckOrigin(id.Origin); err != nil || id.IsZero() {
-		return refuse(BadRequest, "ref: want the message to pin or unpin"), nil
+		return refuse(coded.BadRequest, "ref: want the message to pin or unpin"), nil
 	}
 
 	target, err := t.originalOf(c.id, id)
@@ -53,7 +54,7 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 		return Result{}, nil
 	case isPinned:
 		if isBlocked, err := t.isBlocked(c, m.GetBy()); err != nil || isBlocked {
-			return refuseWith(Forbidden, sentence.UnpinRejected), err
+			return refuseWith(coded.Forbidden, sentence.UnpinRejected), err
 		}
 		return t.unpin(c, m.GetBy(), id)
 	}
@@ -66,11 +67,11 @@ func (t *txn) changePin(c *conversation, m *logpb.ConversationChange) (Result, e
 	case err != nil:
 		return Result{}, err
 	case target == nil && c.historyStart.Get(id.Origin) < id.Seq:
-		return refuseWith(NotFound, sentence.MessageNotFound(id)), nil
+		return refuseWith(coded.NotFound, sentence.MessageNotFound(id)), nil
 	case isDeleted, target != nil && target.Kind != event.KindMessage:
-		return refuseWith(NotFound, sentence.PinDeleted), nil
+		return refuseWith(coded.NotFound, sentence.PinDeleted), nil
 	case len(pinned) >= maxPins:
-		return refuseWith(Conflict, sentence.PinLimit(maxPins)), nil
+		return refuseWith(coded.Conflict, sentence.PinLimit(maxPins)), nil
 	}
 
 	return t.writeServerEvent(c, &event.Event{From: m.GetBy(), Kind: event.KindPin, Text: id.String()})

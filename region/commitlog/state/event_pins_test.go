@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -45,7 +46,7 @@ func TestRegionsAgreeOnPinnedMessages(t *testing.T) {
 		for _, s := range []*testRegion{aa, bb, cc, dd} {
 			s.requirePins(room, first, second)
 		}
-		require.Equal(t, NotFound, aa.append(pin(room, "a0", event.KindPin, third))[0].Refusal.Code)
+		require.Equal(t, coded.NotFound, aa.append(pin(room, "a0", event.KindPin, third))[0].Refusal.Code)
 	})
 }
 
@@ -64,13 +65,13 @@ func TestNumberOfPinsIsLimited(t *testing.T) {
 	}
 	one := aa.say(conv, "a0", "one too many")
 	refusal := aa.append(pin(conv, "a0", event.KindPin, one))[0].Refusal
-	require.Equal(t, Conflict, refusal.Code)
+	require.Equal(t, coded.Conflict, refusal.Code)
 	require.Contains(t, refusal.Message, "up to 100")
 	pins, err := aa.Pins(conv)
 	require.NoError(t, err)
 	aa.do(pin(conv, "a0", event.KindUnpin, pins[0]))
 	aa.do(&logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: conv[:], By: "a0", Kind: BlockUser}})
-	require.Equal(t, Forbidden, aa.append(pin(conv, "a1", event.KindPin, one))[0].Refusal.Code)
+	require.Equal(t, coded.Forbidden, aa.append(pin(conv, "a1", event.KindPin, one))[0].Refusal.Code)
 }
 
 // The log keeps only the latest removed pins, in whatever order the changes arrive.
@@ -104,14 +105,14 @@ func TestMembersPinUnlessOnlyOwnersPost(t *testing.T) {
 		aa.w.replicateAll(true)
 		refusal := bb.append(pin(room, "b0", event.KindPin, message))[0].Refusal
 		if bb.version < versionMembersPin {
-			require.Equal(t, Forbidden, refusal.Code)
+			require.Equal(t, coded.Forbidden, refusal.Code)
 			return
 		}
 		settings := []string{event.SettingAnnouncement}
 		aa.do(&logpb.Command{ConfigureRoom: &logpb.ConversationChange{Conv: room[:], By: "a0", Settings: settings}})
 		aa.w.replicateAll(true)
 		aa.requirePins(room, message)
-		require.Equal(t, Forbidden, bb.append(pin(room, "b0", event.KindUnpin, message))[0].Refusal.Code)
+		require.Equal(t, coded.Forbidden, bb.append(pin(room, "b0", event.KindUnpin, message))[0].Refusal.Code)
 	})
 }
 

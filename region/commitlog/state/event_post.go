@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -15,7 +16,7 @@ const UnknownAuthor = "?"
 func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	conv, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	e := &event.Event{
@@ -29,7 +30,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	e.InThread = x.GetInThread() && t.version >= versionThreads
 	changesRoom := e.ChangesRoom() && t.version >= versionRoomChanges
 	if e.ServerMade() || changesRoom || e.Kind == event.KindDup || e.Kind == event.KindLost {
-		return refuse(BadRequest, "kind: only the server creates %s events", e.Kind), nil
+		return refuse(coded.BadRequest, "kind: only the server creates %s events", e.Kind), nil
 	}
 
 	dbKey := idempotencyKeyOf(e)
@@ -45,7 +46,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 			t.recordDeletion() // the Raft entry contains the deleted content again
 		}
 		if t.isOtherContent(k, e) && !t.isCall(e) {
-			return refuse(Conflict, "key %q was already used for a different message in this conversation: "+
+			return refuse(coded.Conflict, "key %q was already used for a different message in this conversation: "+
 				"want a unique key for each message", e.Key), nil
 		}
 		return Result{ID: firstCopy(k), Stamp: logpb.ToStamp(k.GetTs(), k.GetN()), Dup: true}, nil
@@ -60,7 +61,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 	}
 	membership, err := t.membership(c, e.From)
 	if err != nil || (membership.GetMoves() > 0 && !needsReplicaIn(membership, t.s.region)) {
-		return refuse(Moved, "the home region of %s is %s", e.From, member.GetHome()), err
+		return refuse(coded.Moved, "the home region of %s is %s", e.From, member.GetHome()), err
 	}
 
 	asMember := x.GetAsMember() && t.version >= versionParticipants
@@ -81,7 +82,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 		return Result{Refusal: refusal}, err
 	}
 	if e.Forwarded == UnknownAuthor {
-		return refuseWith(NotFound, sentence.ForwardChanged), nil
+		return refuseWith(coded.NotFound, sentence.ForwardChanged), nil
 	}
 	if refusal := refuseMissingFiles(e.Files); refusal != nil {
 		return Result{Refusal: refusal}, nil
@@ -99,7 +100,7 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 
 	t.assignSeq(c, e)
 	if err := e.Check(); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	if err := t.writeEvent(c, e, eventSource{unusedKey: dbKey}); err != nil {
 		return Result{}, err
@@ -110,10 +111,10 @@ func (t *txn) postEvent(x *logpb.Event) (Result, error) {
 
 // NotMember is the refusal for a user who is not in a conversation. It does not reveal whether the conversation
 // exists.
-func NotMember(conv event.Conv) *Refusal { return refuseNotMember(conv).Refusal }
+func NotMember(conv event.Conv) *coded.Error { return refuseNotMember(conv).Refusal }
 
 func refuseNotMember(conv event.Conv) Result {
-	return refuseWith(NotFound, sentence.ConversationNotFound(conv))
+	return refuseWith(coded.NotFound, sentence.ConversationNotFound(conv))
 }
 
 // memberOf returns a conversation, and the user as its member with the current role. Both are nil if the user is not a
@@ -149,10 +150,10 @@ func (t *txn) storedMemberOf(conv event.Conv, user string) (*conversation, *logp
 }
 
 // checkReference checks whether a member may write an event that refers to another event.
-func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Member) (*Refusal, error) {
+func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Member) (*coded.Error, error) {
 	if e.Ref.IsZero() {
 		if e.Kind == event.KindEdit || e.Kind == event.KindDelete {
-			return refuse(BadRequest, "ref: want the event to edit or delete").Refusal, nil
+			return refuse(coded.BadRequest, "ref: want the event to edit or delete").Refusal, nil
 		}
 		return nil, nil
 	}
@@ -162,10 +163,10 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 		return nil, err
 	}
 	if target == nil && c.historyStart.Get(e.Ref.Origin) < e.Ref.Seq {
-		return refuseWith(NotFound, sentence.MessageNotFound(e.Ref)).Refusal, nil
+		return refuseWith(coded.NotFound, sentence.MessageNotFound(e.Ref)).Refusal, nil
 	}
 	if target != nil && t.isRoomChange(target) && (e.Kind == event.KindEdit || e.Kind == event.KindDelete) {
-		return refuseWith(Forbidden, sentence.EditRoomChange).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.EditRoomChange).Refusal, nil
 	}
 
 	// Without a target, the event is below the history start. If a user of this region may have written such an event,
@@ -175,21 +176,21 @@ func (t *txn) checkReference(c *conversation, e *event.Event, member *logpb.Memb
 	needsAuthor := e.Kind == event.KindEdit || (e.Kind == event.KindDelete && member.GetRole() != event.RoleOwner)
 	switch {
 	case needsAuthor && mayBeAuthor:
-		return refuse(NotBackfilled, "message %s is still being copied to this region", e.Ref).Refusal, nil
+		return refuse(coded.NotBackfilled, "message %s is still being copied to this region", e.Ref).Refusal, nil
 	case e.Kind == event.KindEdit && !isAuthor:
-		return refuseWith(Forbidden, sentence.EditNotYours).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.EditNotYours).Refusal, nil
 	case e.Kind == event.KindEdit && t.isCall(target):
-		return refuseWith(Forbidden, sentence.EditCall).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.EditCall).Refusal, nil
 	case e.Kind == event.KindEdit && target.Forwarded != "":
-		return refuseWith(Forbidden, sentence.EditForwarded(target.Forwarded)).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.EditForwarded(target.Forwarded)).Refusal, nil
 	case e.Kind == event.KindEdit && target.Kind == event.KindEdit:
 		// Deleting the message would not delete an edit of an edit.
-		return refuse(BadRequest, "ref: %s is itself an edit: want the original event, %s",
+		return refuse(coded.BadRequest, "ref: %s is itself an edit: want the original event, %s",
 			e.Ref, target.Ref).Refusal, nil
 	case needsAuthor && !isAuthor:
-		return refuseWith(Forbidden, sentence.DeleteNotYours).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.DeleteNotYours).Refusal, nil
 	case e.Kind == event.KindDelete && target != nil && target.ServerMade():
-		return refuseWith(Forbidden, sentence.DeleteNotice).Refusal, nil
+		return refuseWith(coded.Forbidden, sentence.DeleteNotice).Refusal, nil
 	}
 	return nil, nil
 }

@@ -2,6 +2,7 @@ package state
 
 import (
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -13,7 +14,7 @@ const maxReadOnlyReaction = 64
 
 // checkReadOnlyDeletion refuses a deletion that carries content or deletes nothing. cannotPost is the refusal that its
 // sender gets for a message.
-func (t *txn) checkReadOnlyDeletion(e *event.Event, cannotPost *Refusal) (*Refusal, error) {
+func (t *txn) checkReadOnlyDeletion(e *event.Event, cannotPost *coded.Error) (*coded.Error, error) {
 	if e.HasContent() || e.Forwarded != "" {
 		return cannotPost, nil
 	}
@@ -22,7 +23,7 @@ func (t *txn) checkReadOnlyDeletion(e *event.Event, cannotPost *Refusal) (*Refus
 	if err != nil || !deletesNothing {
 		return nil, err
 	}
-	return refuseWith(Forbidden, sentence.MessageAlreadyDeleted).Refusal, nil
+	return refuseWith(coded.Forbidden, sentence.MessageAlreadyDeleted).Refusal, nil
 }
 
 // deletesNothing reports whether a deletion's target is already deleted, or is itself an empty deletion.
@@ -41,10 +42,10 @@ func (t *txn) deletesNothing(e *event.Event) (bool, error) {
 
 // checkReadOnlyReaction refuses a reaction that has more than a short text. The size of a ciphertext depends on the
 // number of recipients, so only the usual limit applies to it.
-func (t *txn) checkReadOnlyReaction(c *conversation, e *event.Event) *Refusal {
+func (t *txn) checkReadOnlyReaction(c *conversation, e *event.Event) *coded.Error {
 	hasPlainData := len(e.Data) > 0 && !t.isEncrypted(c)
 	if len(e.Text) > maxReadOnlyReaction || hasPlainData || len(e.Mentions) > 0 || e.Forwarded != "" {
-		return refuseWith(Forbidden, sentence.OnlyOwnersPostButReact).Refusal
+		return refuseWith(coded.Forbidden, sentence.OnlyOwnersPostButReact).Refusal
 	}
 	return nil
 }

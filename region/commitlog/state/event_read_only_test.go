@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -18,8 +19,8 @@ func posting(conv event.Conv, from, key string, e event.Event) *logpb.Command {
 }
 
 // beforeAndAfterReadOnlyLimits runs a test at both versions. limited is the result of an event beyond the limits.
-func beforeAndAfterReadOnlyLimits(t *testing.T, name string, test func(t *testing.T, s *testRegion, limited Code)) {
-	for version, limited := range map[uint32]Code{versionReadOnlySenders - 1: "", versionReadOnlySenders: Forbidden} {
+func beforeAndAfterReadOnlyLimits(t *testing.T, name string, test func(t *testing.T, s *testRegion, limited coded.Code)) {
+	for version, limited := range map[uint32]coded.Code{versionReadOnlySenders - 1: "", versionReadOnlySenders: coded.Forbidden} {
 		t.Run(fmt.Sprint(name, " at version ", version), func(t *testing.T) {
 			s := &testRegion{w: newTestRegions(t), region: "aa", origin: "aa.1", version: version, fs: vfs.NewCrashableMem()}
 			s.open("state")
@@ -32,7 +33,7 @@ func beforeAndAfterReadOnlyLimits(t *testing.T, name string, test func(t *testin
 
 func TestReadOnlyMemberDeletesOnceAndWithoutContent(t *testing.T) {
 	for _, cause := range []string{event.SettingArchived, event.SettingAnnouncement, BlockUser} {
-		beforeAndAfterReadOnlyLimits(t, cause, func(t *testing.T, s *testRegion, limited Code) {
+		beforeAndAfterReadOnlyLimits(t, cause, func(t *testing.T, s *testRegion, limited coded.Code) {
 			conv := s.room("a0", "a1")
 			restriction := configure(conv, "a0", cause)
 			if cause == BlockUser {
@@ -75,11 +76,11 @@ func TestReadOnlyOwnerDeletesOnceBelowTheHistoryStart(t *testing.T) {
 	require.Nil(t, target)
 
 	require.Empty(t, bb.try(posting(room, "b0", "first", deletion)))
-	require.Equal(t, Forbidden, bb.try(posting(room, "b0", "second", deletion)))
+	require.Equal(t, coded.Forbidden, bb.try(posting(room, "b0", "second", deletion)))
 }
 
 func TestReadOnlyMemberReactsOnlyWithAShortText(t *testing.T) {
-	beforeAndAfterReadOnlyLimits(t, "reactions", func(t *testing.T, s *testRegion, limited Code) {
+	beforeAndAfterReadOnlyLimits(t, "reactions", func(t *testing.T, s *testRegion, limited coded.Code) {
 		plain, encrypted := s.room("a0", "a1", "a0:feed"), s.encryptedRoom("a0", "a1")
 		news := make(map[event.Conv]event.ID)
 		for _, room := range []event.Conv{plain, encrypted} {
@@ -93,7 +94,7 @@ func TestReadOnlyMemberReactsOnlyWithAShortText(t *testing.T) {
 			room     event.Conv
 			from     string
 			reaction event.Event
-			want     Code
+			want     coded.Code
 		}{
 			{plain, "a1", event.Event{Text: longest}, ""},
 			{plain, "a1", event.Event{Text: longest + "!"}, limited},

@@ -7,6 +7,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -109,7 +110,7 @@ func (r Reader) Retention(q *logpb.RetentionQuery) (reply *logpb.RetentionReply,
 	})
 }
 
-func (t *txn) checkRetention(x *logpb.Retention) *Refusal {
+func (t *txn) checkRetention(x *logpb.Retention) *coded.Error {
 	isRoom := len(x.GetConv()) > 0
 	conv, err := event.ConvFromBytes(x.GetConv())
 	switch {
@@ -122,7 +123,7 @@ func (t *txn) checkRetention(x *logpb.Retention) *Refusal {
 	case err == nil:
 		return t.checkZone(conv, x.GetZone())
 	}
-	return refuse(BadRequest, "retention: %v", err).Refusal
+	return refuse(coded.BadRequest, "retention: %v", err).Refusal
 }
 
 // setRetention changes a policy at the request of this region, or copies the installation's policy from another shard.
@@ -148,7 +149,7 @@ func (t *txn) setRetention(x *logpb.Retention) (Result, error) {
 }
 
 // planRetention plans to apply a policy from another region, or from the database.
-func (p *itemPlan) planRetention(x *logpb.Retention) *Refusal {
+func (p *itemPlan) planRetention(x *logpb.Retention) *coded.Error {
 	if refusal := p.t.checkRetention(x); refusal != nil {
 		return refusal
 	}

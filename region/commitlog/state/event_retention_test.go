@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -208,7 +209,7 @@ func TestRegionsAgreeOnTheLatestPolicy(t *testing.T) {
 	cc.lose(0)
 	rs.replicateAll(false)
 	cc.checkZones()
-	require.Equal(t, Forbidden, cc.try(inZone))
+	require.Equal(t, coded.Forbidden, cc.try(inZone))
 	for s, want := range map[*testRegion][]uint32{aa: {90, 3, 5}, bb: {90, 3, 5}, cc: {90, 3, 0}} {
 		for i, conv := range [][]byte{nil, room[:], pinned[:]} {
 			x, err := s.retention(conv)
@@ -285,7 +286,7 @@ func TestInvalidPoliciesAreRefused(t *testing.T) {
 	for _, x := range []*logpb.Retention{
 		{Days: MaxRetentionDays + 1}, {Inherits: true}, {Conv: []byte("short")}, {Ts: -1}, {Conv: pinnedRooms[0][:]},
 	} {
-		require.Equal(t, BadRequest, aa.try(&logpb.Command{SetRetention: x}), x.String())
+		require.Equal(t, coded.BadRequest, aa.try(&logpb.Command{SetRetention: x}), x.String())
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -202,7 +203,7 @@ func (t *txn) writeServerEvent(c *conversation, e *event.Event) (Result, error) 
 	t.assignSeq(c, e)
 	e.Key = e.ID().String() // server events are never sent again, so the ID serves as the key
 	if err := e.Check(); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	if err := t.writeEvent(c, e, eventSource{}); err != nil {

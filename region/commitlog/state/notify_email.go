@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -26,18 +27,18 @@ func confirmEmail(x *logpb.NotificationSettings, code string, now int64) Result 
 	sent := x.GetEmailCode()
 	switch {
 	case x.GetEmail() == "":
-		return refuseWith(BadRequest, sentence.EmailMissing)
+		return refuseWith(coded.BadRequest, sentence.EmailMissing)
 	case sent == nil:
 		return Result{}
 	case sent.GetExpires() <= now || sent.GetFailures() >= maxCodeFailures:
-		return refuseWith(BadRequest, sentence.EmailCodeExpired)
+		return refuseWith(coded.BadRequest, sentence.EmailCodeExpired)
 	case sent.GetCode() != code:
 		x.EmailCode = &logpb.EmailCode{
 			Code:     sent.GetCode(),
 			Expires:  sent.GetExpires(),
 			Failures: sent.GetFailures() + 1,
 		}
-		return refuseWith(BadRequest, sentence.EmailCodeIncorrect)
+		return refuseWith(coded.BadRequest, sentence.EmailCodeIncorrect)
 	}
 
 	x.EmailCode = nil
@@ -47,7 +48,8 @@ func confirmEmail(x *logpb.NotificationSettings, code string, now int64) Result 
 // countMail counts an e-mail, unless the day's limit is reached. It removes the counts of earlier days.
 func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 	if len(x.GetSubject()) == 0 || len(x.GetSubject()) > maxNotificationText {
-		return refuse(BadRequest, "subject of %d bytes: want 1 to %d", len(x.GetSubject()), maxNotificationText), nil
+		return refuse(coded.BadRequest, "subject of %d bytes: want 1 to %d",
+			len(x.GetSubject()), maxNotificationText), nil
 	}
 
 	today := t.todaysMailCounts()
@@ -61,7 +63,7 @@ func (t *txn) countMail(x *logpb.MailQuota) (Result, error) {
 		return Result{}, err
 	}
 	if count.GetCount() >= x.GetLimit() {
-		return refuseWith(Conflict, sentence.EmailCodeLimit(count.GetCount())), nil
+		return refuseWith(coded.Conflict, sentence.EmailCodeLimit(count.GetCount())), nil
 	}
 	return Result{}, t.put(key, &logpb.MailQuota{Count: count.GetCount() + 1})
 }

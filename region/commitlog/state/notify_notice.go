@@ -7,6 +7,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -114,7 +115,7 @@ func (r Reader) LocalMembers(conv event.Conv) (members []*logpb.Membership, err 
 // changeNotices changes the notices here and in the other regions that may serve their users.
 func (t *txn) changeNotices(x *logpb.Notices) (Result, error) {
 	if err := checkNotices(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	x = t.supportedNotices(x)

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -123,9 +124,9 @@ func (t *txn) moveNotices(old, u *logpb.UserHome) error {
 }
 
 // planNotices plans to apply changes from another region.
-func (p *itemPlan) planNotices(x *logpb.Notices) *Refusal {
+func (p *itemPlan) planNotices(x *logpb.Notices) *coded.Error {
 	if err := checkNotices(x); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+		return refuse(coded.BadRequest, "%v", err).Refusal
 	}
 
 	x = p.t.supportedNotices(x)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -105,7 +106,7 @@ func checkNotificationChange(x *logpb.NotificationChange) error {
 // changeNotifications changes a user's settings.
 func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 	if err := checkNotificationChange(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	settings := &logpb.NotificationSettings{}
@@ -212,7 +213,7 @@ func (t *txn) changeNotifications(x *logpb.NotificationChange) (Result, error) {
 }
 
 // changeConvSettings changes the settings of the conversation in x.
-func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.NotificationChange) *Refusal {
+func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.NotificationChange) *coded.Error {
 	conv := x.GetConv()
 	if x.GetLevel() != "" {
 		lists := map[string]*[]byte{
@@ -228,7 +229,7 @@ func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.
 
 		if list := lists[x.GetLevel()]; list != nil {
 			if convsWithLevel >= maxConvsWithSetting {
-				return refuseWith(Conflict, sentence.NotifyLevelLimit(maxConvsWithSetting)).Refusal
+				return refuseWith(coded.Conflict, sentence.NotifyLevelLimit(maxConvsWithSetting)).Refusal
 			}
 			setListed(list, conv, true)
 		}
@@ -245,7 +246,7 @@ func (t *txn) changeConvSettings(settings *logpb.NotificationSettings, x *logpb.
 		isLimited := *change.on || t.version < versionFields // a merge may have exceeded the limit
 		setListed(change.list, conv, *change.on)
 		if isLimited && len(*change.list)/len(conv) > maxConvsWithSetting {
-			return refuseWith(Conflict, sentence.NotifySettingLimit(maxConvsWithSetting)).Refusal
+			return refuseWith(coded.Conflict, sentence.NotifySettingLimit(maxConvsWithSetting)).Refusal
 		}
 	}
 	return nil
@@ -303,9 +304,9 @@ func (t *txn) sendNotifications(u *logpb.UserHome) error {
 }
 
 // planNotifications plans to store settings from another region.
-func (p *itemPlan) planNotifications(x *logpb.NotificationSettings) *Refusal {
+func (p *itemPlan) planNotifications(x *logpb.NotificationSettings) *coded.Error {
 	if err := event.CheckUser(x.GetUser()); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+		return refuse(coded.BadRequest, "%v", err).Refusal
 	}
 
 	if p.t.version < versionFields {

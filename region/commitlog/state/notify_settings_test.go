@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -138,7 +139,7 @@ func TestCodeForAnAddressEndsWithItsTimeAndAfterWrongOnes(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa := rs.at("aa")
-	change := func(x *logpb.NotificationChange) *Refusal {
+	change := func(x *logpb.NotificationChange) *coded.Error {
 		x.User = "a"
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{{ChangeNotifications: x}}})[0].Refusal
 	}
@@ -164,7 +165,7 @@ func TestLimitOfEmailsHoldsForADay(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa := rs.at("aa")
-	count := func(subject string, now int64) *Refusal {
+	count := func(subject string, now int64) *coded.Error {
 		aa.clock = now
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{{MailQuota: &logpb.MailQuota{Subject: []byte(subject), Limit: 2}}}})[0].Refusal
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -23,7 +24,7 @@ import (
 func (t *txn) markRead(m *logpb.ReadMark) (Result, error) {
 	id, err := checkMark(m)
 	if err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	c, member, err := t.memberOf(id, m.GetUser())
@@ -213,10 +214,10 @@ func (t *txn) writeReadMarkRows() error {
 }
 
 // planReadMark plans to apply a read mark from another region.
-func (p *itemPlan) planReadMark(item *logpb.ReplicationItem) (*Refusal, error) {
+func (p *itemPlan) planReadMark(item *logpb.ReplicationItem) (*coded.Error, error) {
 	id, err := checkMark(item.GetReadMark())
 	if err != nil {
-		return refuse(BadRequest, "%v", err).Refusal, nil
+		return refuse(coded.BadRequest, "%v", err).Refusal, nil
 	}
 
 	if _, known, err := p.head(id); err != nil {

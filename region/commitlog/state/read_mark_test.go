@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -135,7 +136,7 @@ func TestReadMarkOnlyGrows(t *testing.T) {
 		require.Equal(t, upto, have)
 	})
 	t.Run("is for members", func(t *testing.T) {
-		require.Equal(t, NotFound, bb.mark(room, "c0", upto).Refusal.Code)
+		require.Equal(t, coded.NotFound, bb.mark(room, "c0", upto).Refusal.Code)
 	})
 	t.Run("is told to a region that comes to keep the conversation", func(t *testing.T) {
 		aa.remove(room, "a0", "b0")
@@ -245,7 +246,7 @@ func TestMarksOfOneEntryShareARow(t *testing.T) {
 	e := &logpb.Entry{Version: 2, Now: aa.clock, Commands: []*logpb.Command{{ReadMarks: marks(4)}, {ReadMark: marks(4)[0]}, {ReadMark: marks(4)[4]}}}
 	results, rows, err := aa.Apply([]Entry{{Index: uint64(len(aa.log) + 1), Decoded: e}})
 	require.NoError(t, err)
-	require.Equal(t, Unsupported, results[0][0].Refusal.Code, "it does not know marks of several users")
+	require.Equal(t, coded.Unsupported, results[0][0].Refusal.Code, "it does not know marks of several users")
 	require.Len(t, rows, 2)
 }
 

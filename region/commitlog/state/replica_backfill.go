@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -83,7 +84,7 @@ func (t *txn) setHistoryStart(c *conversation, historyStart event.Cursor, startS
 func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, err := t.loadConversation(id)
@@ -92,10 +93,10 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 	}
 	if c == nil || logpb.ToCursor(x.GetHistoryStart()).String() != c.historyStart.String() ||
 		(len(x.GetEvents()) == 0 && x.GetMore()) {
-		return refuse(WrongPosition, "the history start of %s has changed", id), nil
+		return refuse(coded.WrongPosition, "the history start of %s has changed", id), nil
 	}
 	if t.version >= versionBackfillAfterDrop && x.GetDroppedRow() != c.droppedRow { // a drop may keep the history start
-		return refuse(WrongPosition, "the replica of %s was dropped after its events were read", id), nil
+		return refuse(coded.WrongPosition, "the replica of %s was dropped after its events were read", id), nil
 	}
 
 	events := make([]*event.Event, len(x.GetEvents()))
@@ -106,10 +107,12 @@ func (t *txn) backfill(x *logpb.Backfill) (Result, error) {
 			err = e.Check()
 		}
 		if err != nil || e.Conv != id || e.Seq > c.historyStart.Get(e.Origin) {
-			return refuse(BadRequest, "event %d: want an unmodified one from below the history start: %v", i, err), nil
+			return refuse(coded.BadRequest, "event %d: want an unmodified one from below the history start: %v",
+				i, err), nil
 		}
 		if e.Stored && t.version < versionMissingContent {
-			return refuse(BadRequest, "the content of event %s is missing: finalize the upgrade to copy it as missing",
+			return refuse(coded.BadRequest,
+				"the content of event %s is missing: finalize the upgrade to copy it as missing",
 				e.ID()), nil
 		}
 
@@ -169,7 +172,8 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 		err = event.CheckRegion(x.GetHistoryRegion())
 	}
 	if err != nil || x.GetHistoryRegion() == t.s.region {
-		return refuse(BadRequest, "drop replica of %x, history region %q: want a conversation and another region: %v",
+		return refuse(coded.BadRequest,
+			"drop replica of %x, history region %q: want a conversation and another region: %v",
 			x.GetConv(), x.GetHistoryRegion(), err), nil
 	}
 
@@ -182,7 +186,7 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 	}
 	upto := append(event.Cursor{}, logpb.ToCursor(x.GetUpto())...)
 	if !upto.Covers(c.historyStart) {
-		return refuse(Conflict, "%s lacks events of %s that are read from %s",
+		return refuse(coded.Conflict, "%s lacks events of %s that are read from %s",
 			x.GetHistoryRegion(), id, c.historyRegion), nil
 	}
 
@@ -238,16 +242,16 @@ func (t *txn) dropReplica(x *logpb.DropReplica) (Result, error) {
 }
 
 // checkUnneeded refuses a drop if the replica may have been needed since the history region confirmed its own.
-func (t *txn) checkUnneeded(c *conversation, x *logpb.DropReplica) *Refusal {
+func (t *txn) checkUnneeded(c *conversation, x *logpb.DropReplica) *coded.Error {
 	if t.version >= versionGrace && x.GetGraceSince() != 0 {
 		if x.GetGraceSince() != c.grace.GetSince() {
-			return refuse(Conflict, "%s: the grace period has ended or begun again", c.id).Refusal
+			return refuse(coded.Conflict, "%s: the grace period has ended or begun again", c.id).Refusal
 		}
 		return nil // a former replica learns of no joins, so it may not know the history region's members
 	}
 
 	if c.membersAt(t.s.region) > 0 || c.membersAt(x.GetHistoryRegion()) == 0 {
-		return refuse(Conflict, "%s: still has members in this region, or none in %s",
+		return refuse(coded.Conflict, "%s: still has members in this region, or none in %s",
 			c.id, x.GetHistoryRegion()).Refusal
 	}
 	return nil

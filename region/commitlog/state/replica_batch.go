@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -22,7 +23,8 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 
 	from := event.RegionOf(batch.GetOrigin())
 	if event.CheckOrigin(batch.GetOrigin()) != nil || from == t.s.region || batch.GetUpto() < batch.GetAfter() {
-		return refuse(BadRequest, "replicated from %q, rows %d to %d: want another region's origin and ascending rows",
+		return refuse(coded.BadRequest,
+			"replicated from %q, rows %d to %d: want another region's origin and ascending rows",
 			batch.GetOrigin(), batch.GetAfter(), batch.GetUpto()), nil
 	}
 	if batch.GetReconciliation() != nil {
@@ -38,10 +40,11 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 	}
 
 	if !isReadable(p, batch.GetOrigin()) {
-		return refuse(WrongPosition, "the commit log has no position in %s to resume from", batch.GetOrigin()), nil
+		return refuse(coded.WrongPosition, "the commit log has no position in %s to resume from",
+			batch.GetOrigin()), nil
 	}
 	if p.GetRow() != batch.GetAfter() {
-		return refuse(WrongPosition, "the commit log is at row %d of %s, not %d",
+		return refuse(coded.WrongPosition, "the commit log is at row %d of %s, not %d",
 			p.GetRow(), batch.GetOrigin(), batch.GetAfter()), nil
 	}
 
@@ -58,7 +61,7 @@ func (t *txn) replicate(batch *logpb.ReplicationBatch) (Result, error) {
 }
 
 // writeItems writes all items or none.
-func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*Refusal, error) {
+func (t *txn) writeItems(from string, batch *logpb.ReplicationBatch) (*coded.Error, error) {
 	p := itemPlan{
 		t:           t,
 		from:        from,
@@ -102,7 +105,7 @@ type itemPlan struct {
 }
 
 // planItems plans all items. It does not change the state.
-func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
+func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*coded.Error, error) {
 	for i, item := range items {
 		isDeleted, refusal, err := p.planDeletion(item)
 		switch {
@@ -125,7 +128,7 @@ func (p *itemPlan) planItems(items []*logpb.ReplicationItem) (*Refusal, error) {
 			refusal, err = p.planEvent(item)
 		}
 
-		if refusal != nil && refusal.Code == BadRequest {
+		if refusal != nil && refusal.Code == coded.BadRequest {
 			refusal.Message = fmt.Sprintf("item %d: %s", i, refusal.Message)
 		}
 		if refusal != nil || err != nil {
@@ -160,7 +163,7 @@ func (p *itemPlan) head(id event.Conv) (head event.Cursor, known bool, err error
 	return c.heads, true, nil
 }
 
-func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal, error) {
+func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*coded.Error, error) {
 	id, err := checkSnapshot(snapshot)
 	if err == nil && p.t.version >= versionRoomChanges {
 		err = checkAttributes(snapshot)
@@ -172,7 +175,7 @@ func (p *itemPlan) planSnapshot(snapshot *logpb.ConversationSnapshot) (*Refusal,
 		err = checkHeads(snapshot.GetHorizon().GetUpto())
 	}
 	if err != nil {
-		return refuse(BadRequest, "%v", err).Refusal, nil
+		return refuse(coded.BadRequest, "%v", err).Refusal, nil
 	}
 	if refusal := p.t.checkZone(id, snapshot.GetZone()); refusal != nil {
 		return refusal, nil
@@ -266,14 +269,14 @@ func checkHeads(heads []*logpb.Pos) error {
 	return nil
 }
 
-func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*Refusal, error) {
+func (p *itemPlan) planEvent(item *logpb.ReplicationItem) (*coded.Error, error) {
 	e, err := item.GetEvent().Event()
 	if err == nil {
 		e.Files = p.t.filesOf(item.GetEvent())
 		err = e.Check()
 	}
 	if err != nil {
-		return refuse(BadRequest, "%v", err).Refusal, nil
+		return refuse(coded.BadRequest, "%v", err).Refusal, nil
 	}
 
 	if p.t.version < versionMessageFields { // earlier versions lack these fields
@@ -378,24 +381,20 @@ func (p *itemPlan) applyEvent(e *event.Event, item *logpb.ReplicationItem) error
 	return t.applyDeletion(c, e) // see planEvent
 }
 
-// refuseMissing refuses a batch because events up to want are missing. Refusal.Have describes the log before the batch,
+// refuseMissing refuses a batch because events up to want are missing. Missing.Have describes the log before the batch,
 // because the fetched events are written before all items of the batch.
-func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*Refusal, error) {
+func (p *itemPlan) refuseMissing(conv event.Conv, want event.Cursor) (*coded.Error, error) {
 	c, err := p.t.loadConversation(conv)
 	if err != nil {
 		return nil, err
 	}
 
-	r := &Refusal{
-		Code:    MissingEvents,
-		Message: "events of " + conv.String() + " are missing in this region",
-		Conv:    conv,
+	missing := &Missing{Conv: conv, UnknownConversation: c == nil}
+	if c != nil {
+		missing.Have, missing.Want = slices.Clone(c.heads), want
 	}
-	r.UnknownConversation = c == nil
-	if !r.UnknownConversation {
-		r.Have = slices.Clone(c.heads)
-		r.Want = want
-	}
+	r := coded.Errorf(coded.MissingEvents, "%v", missing)
+	r.Cause = missing
 	return r, nil
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -31,7 +32,7 @@ func TestRebootstrappedLogKeepsStateAndRenumbers(t *testing.T) {
 	require.Empty(t, p.GetOrigin())
 	refusal := aa.apply(&logpb.Entry{Replicated: &logpb.ReplicationBatch{Origin: bb.origin, Upto: 1}})[0].Refusal
 	require.NotNil(t, refusal)
-	require.Equal(t, WrongPosition, refusal.Code)
+	require.Equal(t, coded.WrongPosition, refusal.Code)
 }
 
 func TestRegionsReconcileAfterLostLogs(t *testing.T) {

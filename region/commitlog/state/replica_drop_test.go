@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -85,7 +86,7 @@ func TestOneOfTwoConcurrentMovesWins(t *testing.T) {
 	for _, next := range []string{"ab", "cc"} {
 		r := aa.append(&logpb.Command{MoveUser: &logpb.UserHome{User: "a0", Home: "aa", NextHome: next, Moves: 1}})[0]
 		require.NotNil(t, r.Refusal, next)
-		require.Equal(t, Conflict, r.Refusal.Code)
+		require.Equal(t, coded.Conflict, r.Refusal.Code)
 	}
 }
 
@@ -125,7 +126,7 @@ func TestReplicaIsDroppedOnlyWhenCopied(t *testing.T) {
 	part := &logpb.DropReplica{Conv: room[:], HistoryRegion: "cc", Upto: logpb.FromCursor(event.Cursor{{Origin: bb.origin, Seq: 1}})}
 	r := bb.append(&logpb.Command{DropReplica: part})[0]
 	require.NotNil(t, r.Refusal)
-	require.Equal(t, Conflict, r.Refusal.Code)
+	require.Equal(t, coded.Conflict, r.Refusal.Code)
 }
 
 // dropSecondCopy lets both regions accept the same message. aa then drops its replica as far as bb has it, which

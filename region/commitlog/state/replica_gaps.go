@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -72,13 +73,13 @@ func (c *conversation) shrinkGap(id event.ID) {
 }
 
 // planLost plans to raise heads past events that were not found.
-func (p *itemPlan) planLost(x *logpb.LostEvents) (*Refusal, error) {
+func (p *itemPlan) planLost(x *logpb.LostEvents) (*coded.Error, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err == nil {
 		err = checkHeads(x.GetHeads())
 	}
 	if err != nil {
-		return refuse(BadRequest, "%v", err).Refusal, nil
+		return refuse(coded.BadRequest, "%v", err).Refusal, nil
 	}
 
 	have, known, err := p.head(id)

@@ -3,6 +3,7 @@ package state
 import (
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -20,7 +21,7 @@ func (t *txn) updateGrace(x *logpb.GraceUpdate) (Result, error) {
 	for i, id := range x.GetConvs() {
 		var err error
 		if convs[i], err = event.ConvFromBytes(id); err != nil {
-			return refuse(BadRequest, "convs: %v", err), nil
+			return refuse(coded.BadRequest, "convs: %v", err), nil
 		}
 	}
 

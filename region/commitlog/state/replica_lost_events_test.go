@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -112,7 +113,7 @@ func (s *testRegion) compareAs(from *testRegion, name string) {
 	}
 	write := func(batch *logpb.ReplicationBatch) bool {
 		if r := s.apply(&logpb.Entry{Replicated: batch})[0]; r.Refusal != nil {
-			require.Equal(t, WrongPosition, r.Refusal.Code, r.Refusal.Message)
+			require.Equal(t, coded.WrongPosition, r.Refusal.Code, r.Refusal.Message)
 			return false
 		}
 		return s.w.pause()

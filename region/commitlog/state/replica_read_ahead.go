@@ -1,6 +1,7 @@
 package state
 
 import (
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -16,7 +17,8 @@ import (
 // replicateAhead writes items from beyond the position p, which doesn't move.
 func (t *txn) replicateAhead(from string, p *logpb.LinkPosition, batch *logpb.ReplicationBatch) (Result, error) {
 	if !SameLog(p.GetOrigin(), batch.GetOrigin()) {
-		return refuse(WrongPosition, "the commit log has no position in %s to read ahead of", batch.GetOrigin()), nil
+		return refuse(coded.WrongPosition, "the commit log has no position in %s to read ahead of",
+			batch.GetOrigin()), nil
 	}
 
 	if refusal, err := t.writeItems(from, batch); refusal != nil || err != nil {

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -198,7 +199,7 @@ func (t *txn) applyReconciliation(from string, batch *logpb.ReplicationBatch) (R
 	}
 	keepsPosition := t.keepsPosition(batch)
 	if isReadable(p, batch.GetOrigin()) && !keepsPosition && !t.haveZonesChanged(p, batch.GetReconciliation()) {
-		return refuse(WrongPosition, "the commit log continues from row %d of %s: no reconciliation is needed",
+		return refuse(coded.WrongPosition, "the commit log continues from row %d of %s: no reconciliation is needed",
 			p.GetRow(), batch.GetOrigin()), nil
 	}
 

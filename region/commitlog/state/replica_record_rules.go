@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 	"google.golang.org/protobuf/reflect/protoreflect"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -113,13 +114,13 @@ func (k *recordKind) decode(r Reader, key, value []byte) (ReplicatedRecord, erro
 }
 
 // mergeRule checks a record from another region or from the database, and plans to merge it.
-type mergeRule func(*itemPlan, ReplicatedRecord) *Refusal
+type mergeRule func(*itemPlan, ReplicatedRecord) *coded.Error
 
 // mergedBy is the usual rule. merge's last argument lists the destinations of its row: see itemPlan.destinations.
 func mergedBy[T ReplicatedRecord](check func(T) error, merge func(*txn, T, ...string) error) mergeRule {
-	return plannedBy(func(p *itemPlan, x T) *Refusal {
+	return plannedBy(func(p *itemPlan, x T) *coded.Error {
 		if err := check(x); err != nil {
-			return refuse(BadRequest, "%v", err).Refusal
+			return refuse(coded.BadRequest, "%v", err).Refusal
 		}
 		p.add(func() error { return merge(p.t, x, p.destinations()...) })
 		return nil
@@ -127,8 +128,8 @@ func mergedBy[T ReplicatedRecord](check func(T) error, merge func(*txn, T, ...st
 }
 
 // plannedBy is the rule of a kind that needs more of the plan or the state than mergedBy passes on.
-func plannedBy[T ReplicatedRecord](plan func(*itemPlan, T) *Refusal) mergeRule {
-	return func(p *itemPlan, x ReplicatedRecord) *Refusal { return plan(p, x.(T)) }
+func plannedBy[T ReplicatedRecord](plan func(*itemPlan, T) *coded.Error) mergeRule {
+	return func(p *itemPlan, x ReplicatedRecord) *coded.Error { return plan(p, x.(T)) }
 }
 
 // Audience says which regions, or which nodes of a region, need a record. At most one field is set. With IsAll, a row

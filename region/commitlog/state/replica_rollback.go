@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -205,7 +206,7 @@ func (t *txn) compareTenures(theirs []tenureStart, r *logpb.Rollback) error {
 // refuseForRollback returns the result of any request to a log that was rolled back. Clients retry their requests, so
 // that the recovered log gets them.
 func refuseForRollback(r *logpb.Rollback) Result {
-	return refuse(BacklogFull, "%s", DescribeRollback(r))
+	return refuse(coded.BacklogFull, "%s", DescribeRollback(r))
 }
 
 // DescribeRollback says what has happened to a shard, for operators.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -34,10 +35,10 @@ func TestOnlyAPositionFromTheLogsOwnPastIsAccepted(t *testing.T) {
 			rs := newTestRegions(t, "aa")
 			defer rs.close()
 			aa := rs.at("aa")
-			apply := func(tenure uint64, cmd *logpb.Command) *Refusal {
+			apply := func(tenure uint64, cmd *logpb.Command) *coded.Error {
 				return aa.apply(&logpb.Entry{Tenure: tenure, Commands: []*logpb.Command{cmd}})[0].Refusal
 			}
-			register := func(tenure uint64) *Refusal { // writes two rows
+			register := func(tenure uint64) *coded.Error { // writes two rows
 				user := &logpb.UserHome{User: fmt.Sprint("user", len(aa.log)), Home: "aa"}
 				return apply(tenure, &logpb.Command{RegisterUser: user})
 			}

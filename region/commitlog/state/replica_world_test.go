@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -344,15 +345,16 @@ func (s *testRegion) take(from *testRegion, batch *logpb.ReplicationBatch) {
 		if r.Refusal == nil {
 			return
 		}
-		require.Equal(s.w.t, MissingEvents, r.Refusal.Code, r.Refusal.Message)
-		s.w.t.Logf("%s lacks %s to %s of %s (unknown: %v)", s.region, r.Refusal.Have, r.Refusal.Want, r.Refusal.Conv, r.Refusal.UnknownConversation)
+		require.Equal(s.w.t, coded.MissingEvents, r.Refusal.Code, r.Refusal.Message)
+		m, _ := errors.AsType[*Missing](r.Refusal)
+		s.w.t.Logf("%s lacks %s to %s of %s (unknown: %v)", s.region, m.Have, m.Want, m.Conv, m.UnknownConversation)
 		var before []*logpb.ReplicationItem
-		if r.Refusal.UnknownConversation {
-			snapshot, err := from.ConversationSnapshot(r.Refusal.Conv)
+		if m.UnknownConversation {
+			snapshot, err := from.ConversationSnapshot(m.Conv)
 			require.NoError(s.w.t, err)
 			before = append(before, &logpb.ReplicationItem{Snapshot: snapshot})
 		} else {
-			before = s.missing(from, r.Refusal.Conv, r.Refusal.Have, r.Refusal.Want)
+			before = s.missing(from, m.Conv, m.Have, m.Want)
 		}
 		if len(s.log)%2 == 0 {
 			batch.Items = append(before, batch.Items...)

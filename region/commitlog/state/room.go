@@ -6,6 +6,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -19,7 +20,7 @@ import (
 func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, member, err := t.memberOf(id, m.GetBy())
@@ -37,9 +38,9 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 	case c.kind != event.ConvRoom && !isPin:
 		return c.refuseDirect(sentence.GroupHasNoDetails, sentence.DirectHasNoDetails), nil
 	case c.kind == event.ConvRoom && !isOwner && isPin && !t.letsMembersPin(c):
-		return refuseWith(Forbidden, sentence.OnlyOwnersPin), nil
+		return refuseWith(coded.Forbidden, sentence.OnlyOwnersPin), nil
 	case c.kind == event.ConvRoom && !isOwner && !isPin:
-		return refuseWith(Forbidden, sentence.OnlyOwnersChangeDetails), nil
+		return refuseWith(coded.Forbidden, sentence.OnlyOwnersChangeDetails), nil
 	case c.settings.IsArchived() && m.GetKind() != event.KindRole:
 		return refuseArchived(), nil
 	case len(c.heads) == 0: // without heads, the change couldn't record which events precede it
@@ -59,7 +60,7 @@ func (t *txn) changeRoom(m *logpb.ConversationChange) (Result, error) {
 		}
 		return t.setRoles(c, m)
 	}
-	return refuse(BadRequest,
+	return refuse(coded.BadRequest,
 		"kind: %q, want %s, %s or %s", m.GetKind(), event.KindRename, event.KindTopic, event.KindRole), nil
 }
 
@@ -180,7 +181,7 @@ func checkAttributes(snapshot *logpb.ConversationSnapshot) error {
 // changeName renames a room.
 func (t *txn) changeName(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	if len(m.GetName()) > event.MaxName || !utf8.ValidString(m.GetName()) {
-		return refuse(BadRequest, "name: %d bytes, want UTF-8 up to %d", len(m.GetName()), event.MaxName), nil
+		return refuse(coded.BadRequest, "name: %d bytes, want UTF-8 up to %d", len(m.GetName()), event.MaxName), nil
 	}
 	if c.settings.IsPublic() && strings.TrimSpace(m.GetName()) == "" {
 		return refuseUnnamed(), nil

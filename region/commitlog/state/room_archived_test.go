@@ -6,6 +6,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -20,7 +21,7 @@ func TestArchivedRoomsOpenToVisitorsWithTheUpgrade(t *testing.T) {
 	s.do(administer(room, event.SettingDefault))
 	s.do(configure(room, "a0", event.SettingArchived))
 	require.Empty(t, s.listed(logpb.RoomsQuery_PUBLIC, ""))
-	require.Equal(t, NotFound, s.try(enter(room, "a1")))
+	require.Equal(t, coded.NotFound, s.try(enter(room, "a1")))
 
 	s.indexAll(versionArchivedVisits)
 	require.Equal(t, []string{"old"}, s.listed(logpb.RoomsQuery_PUBLIC, ""))
@@ -60,7 +61,7 @@ func TestAVisitorDoesNotInterruptAnImport(t *testing.T) {
 	c, err := aa.conversation(room)
 	require.NoError(t, err)
 	aa.do(&logpb.Command{ReadMark: &logpb.ReadMark{Conv: room[:], User: "a0", Upto: logpb.FromCursor(c.heads)}})
-	require.Equal(t, Conflict, aa.try(enter(room, "a1")))
+	require.Equal(t, coded.Conflict, aa.try(enter(room, "a1")))
 	aa.do(part("2", &logpb.ImportEnd{Archived: true}))
 	require.Empty(t, aa.try(enter(room, "a1")))
 }
@@ -80,8 +81,8 @@ func TestAVisitorDoesNotInheritAnArchivedRoom(t *testing.T) {
 	step(bb, configure(room, "b0", event.SettingAnnouncement)) // as the heir
 	step(bb, &logpb.Command{RemoveMembers: membership(room, "b0", "b0")})
 	for s, user := range map[*testRegion]string{aa: "a1", bb: "b1"} {
-		require.Equal(t, Forbidden, s.try(configure(room, user, event.SettingUnarchived)))
-		require.Equal(t, Forbidden, s.try(configure(room, user, event.SettingDeleted)))
+		require.Equal(t, coded.Forbidden, s.try(configure(room, user, event.SettingUnarchived)))
+		require.Equal(t, coded.Forbidden, s.try(configure(room, user, event.SettingDeleted)))
 	}
 	step(aa, administer(room, event.SettingUnarchived))
 	require.Empty(t, aa.try(configure(room, "a1", event.SettingDiscussion)), "an open room has an owner")

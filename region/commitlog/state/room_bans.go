@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -67,7 +68,7 @@ func (r Reader) allBans(conv event.Conv) (bans []*logpb.Ban, err error) {
 func (r Reader) listBans(q *logpb.ListQuery) (page []*logpb.Listed, err error) {
 	conv, err := event.ConvFromBytes(q.GetOf())
 	if err != nil {
-		return nil, refuse(BadRequest, "conv: %v", err).Refusal
+		return nil, refuse(coded.BadRequest, "conv: %v", err).Refusal
 	}
 
 	err = r.eachBan(conv, q.GetAfter(), func(x *logpb.Ban) bool {
@@ -101,11 +102,11 @@ func (t *txn) changeBan(c *conversation, by, user string, isBanned bool) (Result
 	case !isBanned && ban == nil, isBanned && ban != nil && (isByOwner || isByAdministrator) && !mustRecord:
 		return Result{}, nil
 	case !isBanned && isByOwner && isByAdministrator:
-		return refuseWith(Forbidden, sentence.UserBannedByAdministrator(user)), nil
+		return refuseWith(coded.Forbidden, sentence.UserBannedByAdministrator(user)), nil
 	case isBanned && (user == by || user == creator):
-		return refuseWith(Forbidden, sentence.CannotBanYourself), nil
+		return refuseWith(coded.Forbidden, sentence.CannotBanYourself), nil
 	case isBanned && isByOwner && membership == nil && ban == nil:
-		return refuseWith(NotFound, sentence.UserNeverMember(user)), nil
+		return refuseWith(coded.NotFound, sentence.UserNeverMember(user)), nil
 	}
 
 	r, err := t.writeSetting(c, by, event.BanSetting(user, isBanned))
@@ -137,10 +138,10 @@ func (t *txn) checkBans(c *conversation, joining []event.Member, refusal func(us
 	return Result{}, nil
 }
 
-func refuseBannedJoin(string) Result { return refuseWith(Forbidden, sentence.YouAreBanned) }
+func refuseBannedJoin(string) Result { return refuseWith(coded.Forbidden, sentence.YouAreBanned) }
 
 func refuseBannedAdd(user string) Result {
-	return refuseWith(Forbidden, sentence.UserBanned(user))
+	return refuseWith(coded.Forbidden, sentence.UserBanned(user))
 }
 
 // trackBan applies an event that may impose or lift a ban.

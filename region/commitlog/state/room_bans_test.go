@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -37,23 +38,23 @@ func TestBanClosesEveryWayIntoARoom(t *testing.T) {
 	add := func(user string) *logpb.Command { return &logpb.Command{AddMembers: membership(room, "a2", user)} }
 	for i, step := range []struct {
 		command *logpb.Command
-		want    Code
+		want    coded.Code
 	}{
-		{setBan(room, "a2", "a1", true), Forbidden},
-		{setBan(room, "a0", "a0", true), Forbidden},
-		{setBan(room, "a0", "a9", true), NotFound},
-		{configure(room, "a0", "banned a1", event.SettingArchived), BadRequest},
+		{setBan(room, "a2", "a1", true), coded.Forbidden},
+		{setBan(room, "a0", "a0", true), coded.Forbidden},
+		{setBan(room, "a0", "a9", true), coded.NotFound},
+		{configure(room, "a0", "banned a1", event.SettingArchived), coded.BadRequest},
 		{setBan(room, "a0", "a1", true), ""},
-		{follow(room, "a0", "a1"), Forbidden},
-		{follow(room, "a0", "a1:new"), Forbidden},
-		{enter(room, "a1"), Forbidden},
-		{enter(room, "a4", "a1"), Forbidden},
-		{add("a1"), Forbidden},
-		{add("a1:bot"), Forbidden},
+		{follow(room, "a0", "a1"), coded.Forbidden},
+		{follow(room, "a0", "a1:new"), coded.Forbidden},
+		{enter(room, "a1"), coded.Forbidden},
+		{enter(room, "a4", "a1"), coded.Forbidden},
+		{add("a1"), coded.Forbidden},
+		{add("a1:bot"), coded.Forbidden},
 		{setBan(room, event.Administrator, "a3", true), ""}, // who has never been a member
 		{&logpb.Command{JoinDefaultRoom: enter(room, "a3", "a5").GetJoins()}, ""},
 		{setBan(room, "a0", "a3", true), ""},
-		{setBan(room, "a0", "a3", false), Forbidden},
+		{setBan(room, "a0", "a3", false), coded.Forbidden},
 	} {
 		require.Equal(t, step.want, aa.try(step.command), "step %d: %v", i, step.command)
 	}
@@ -160,7 +161,7 @@ func TestNewReplicaKnowsTheBans(t *testing.T) {
 	aa.do(setBan(room, event.Administrator, "b1", true))
 	aa.add(room, "a0", "b0")
 	aa.w.replicateAll(true)
-	require.Equal(t, Forbidden, bb.try(enter(room, "b1")))
+	require.Equal(t, coded.Forbidden, bb.try(enter(room, "b1")))
 
 	bb.remove(room, "b0", "b0") // a former replica catches up
 	aa.w.replicateAll(true)

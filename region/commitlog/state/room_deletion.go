@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -122,7 +123,7 @@ func (t *txn) clearTables(id event.Conv, tables ...byte) error {
 func (t *txn) emptyRoom(conv []byte) (Result, error) {
 	id, err := event.ConvFromBytes(conv)
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 	if isPending, err := t.has(deletedRoomKey(id)); err != nil || !isPending {
 		return Result{}, err
@@ -188,7 +189,7 @@ func (r Reader) DeletedRoom() (id event.Conv, err error) {
 
 // planDeletion plans a tombstone, and discards the items of deleted rooms. It reports whether it has handled item in
 // one of these two ways.
-func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ *Refusal, _ error) {
+func (p *itemPlan) planDeletion(item *logpb.ReplicationItem) (isPlanned bool, _ *coded.Error, _ error) {
 	id := ConvOf(item, p.t.version)
 	snapshot := item.GetSnapshot()
 	if id.IsZero() || p.t.version < versionRooms {

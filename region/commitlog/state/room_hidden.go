@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -152,7 +153,7 @@ func (t *txn) describeVisibility(c *conversation) (*ConversationInfo, error) {
 func (t *txn) finalizeDeletion(x *logpb.HiddenRoom) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, err := t.loadConversation(id)

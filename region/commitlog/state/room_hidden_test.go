@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -95,7 +96,7 @@ func TestHiddenRoomAnswersRequestsLikeADeletedOne(t *testing.T) {
 	invitation := &logpb.Invitation{Conv: room[:], By: "a0", Secret: "s", Uses: 5, Expires: aa.clock + 1e6}
 	aa.do(&logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation}})
 	aa.do(configure(room, "a0", event.SettingDeleted))
-	answers := func() (codes []Code) {
+	answers := func() (codes []coded.Code) {
 		for _, cmd := range []*logpb.Command{
 			attempt(room, "a0", event.KindMessage, event.ID{}),
 			configure(room, "a0", event.SettingRestored),
@@ -116,7 +117,7 @@ func TestHiddenRoomAnswersRequestsLikeADeletedOne(t *testing.T) {
 		return codes
 	}
 	hidden := answers()
-	require.NotContains(t, hidden, Code(""))
+	require.NotContains(t, hidden, coded.Code(""))
 	require.True(t, aa.finalizeDeletions())
 	require.Equal(t, answers(), hidden)
 }
@@ -125,8 +126,8 @@ func TestNoRequestHidesOrRestoresARoom(t *testing.T) {
 	aa, _, _ := newRoomRegions(t)
 	room := aa.room("a0")
 	for _, text := range visibilityPair {
-		require.Equal(t, BadRequest, aa.try(configure(room, "a0", text)))
-		require.Equal(t, BadRequest, aa.try(administer(room, text)))
+		require.Equal(t, coded.BadRequest, aa.try(configure(room, "a0", text)))
+		require.Equal(t, coded.BadRequest, aa.try(administer(room, text)))
 	}
 }
 

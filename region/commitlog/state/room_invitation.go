@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -65,11 +66,11 @@ func HasEnded(x *logpb.Invitation, now int64) bool {
 func (t *txn) changeInvitation(x *logpb.InvitationChange) (Result, error) {
 	conv, err := event.ConvFromBytes(x.GetInvitation().GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 	isPublicJoin := x.GetJoins() != nil && t.version >= versionRooms
 	if secret := x.GetInvitation().GetSecret(); (secret == "" && !isPublicJoin) || len(secret) > maxSecret {
-		return refuse(BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
+		return refuse(coded.BadRequest, "invitation: want a secret of up to %d bytes", maxSecret), nil
 	}
 
 	switch {
@@ -95,9 +96,10 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 	case c.settings.IsArchived():
 		return refuseArchived(), nil
 	case x.GetExpires() <= t.now || x.GetExpires() > t.now+MaxInvitationAge:
-		return refuse(BadRequest, "expires: want a time within the next 366 days, in milliseconds since 1970"), nil
+		return refuse(coded.BadRequest,
+			"expires: want a time within the next 366 days, in milliseconds since 1970"), nil
 	case x.GetUses() == 0 || x.GetUses() > event.MaxInvitationUses:
-		return refuse(BadRequest, "uses: want 1 to %d", event.MaxInvitationUses), nil
+		return refuse(coded.BadRequest, "uses: want 1 to %d", event.MaxInvitationUses), nil
 	}
 	if isDeactivated, err := t.isDeactivated(x.GetBy()); err != nil || isDeactivated {
 		return refuseDeactivated(x.GetBy()), err
@@ -122,7 +124,7 @@ func (t *txn) makeInvitation(conv event.Conv, x *logpb.Invitation) (Result, erro
 		}
 	}
 	if valid >= maxInvitations {
-		return refuseWith(Conflict, sentence.InviteLimit(maxInvitations)), nil
+		return refuseWith(coded.Conflict, sentence.InviteLimit(maxInvitations)), nil
 	}
 
 	made := &logpb.Invitation{
@@ -186,7 +188,7 @@ func (t *txn) backedInvitation(conv event.Conv, secret string) (*logpb.Invitatio
 func (t *txn) joinTogether(x *logpb.Joins) (Result, error) {
 	conv, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	result, err := t.useInvitation(conv, x.GetSecret(), x.GetMembers()...)
@@ -220,7 +222,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 	for _, member := range uniqueMembers(users) {
 		member.Role = event.RoleMember
 		if err := member.Check(); err != nil {
-			return refuse(BadRequest, "%v", err), nil
+			return refuse(coded.BadRequest, "%v", err), nil
 		}
 
 		membership, err := t.membership(c, member.User)
@@ -230,7 +232,7 @@ func (t *txn) useInvitation(conv event.Conv, secret string, users ...*logpb.Memb
 		if isReturn, err := t.isReturnByOwnBot(membership, x.GetBy()); err != nil {
 			return Result{}, err
 		} else if isReturn {
-			return refuseWith(Forbidden, sentence.BotCannotInviteCreator), nil
+			return refuseWith(coded.Forbidden, sentence.BotCannotInviteCreator), nil
 		}
 		if membership == nil || membership.GetLeft() {
 			joining = append(joining, member)
@@ -271,7 +273,7 @@ func (t *txn) markInvited(x *logpb.Invitation) (end func()) {
 }
 
 func refuseEndedInvitation() Result {
-	return refuseWith(NotFound, sentence.InviteExpired)
+	return refuseWith(coded.NotFound, sentence.InviteExpired)
 }
 
 // joinInSteps applies one step of a join by someone who is signing up. The use is counted before the account exists,
@@ -317,10 +319,10 @@ func (t *txn) withdrawInvitation(conv event.Conv, secret, by string) (Result, er
 	}
 
 	if x.GetMovedTo() != "" {
-		return refuse(NotFound, "token: the invitation has moved to %s", x.GetMovedTo()), nil
+		return refuse(coded.NotFound, "token: the invitation has moved to %s", x.GetMovedTo()), nil
 	}
 	if x.GetBy() != by && member.GetRole() != event.RoleOwner {
-		return refuseWith(Forbidden, sentence.InviteNotYours), nil
+		return refuseWith(coded.Forbidden, sentence.InviteNotYours), nil
 	}
 	return Result{}, t.deleteInvitation(&x)
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -49,7 +50,7 @@ func (t *txn) refuseIfRemoved(c *conversation, x *logpb.Invitation, joining []ev
 		return Result{}, err
 	}
 	if slices.ContainsFunc(former, func(user string) bool { return len(removals[user]) > 0 }) {
-		return refuseWith(Forbidden, sentence.InviteBeforeRemoval), nil
+		return refuseWith(coded.Forbidden, sentence.InviteBeforeRemoval), nil
 	}
 	return Result{}, nil
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -90,7 +91,7 @@ func TestExclusionRevokesTheInvitationThatItsUserJoinedBy(t *testing.T) {
 
 				require.Empty(t, bb.try(follow(room, "b1", "c2")), "another link stays valid")
 				if c.isRevoked {
-					require.Equal(t, NotFound, bb.try(follow(room, "b0", "c3")))
+					require.Equal(t, coded.NotFound, bb.try(follow(room, "b0", "c3")))
 					require.Equal(t, []string{"revoked b0 c0"}, aa.revocationNotices(room))
 				} else {
 					require.Empty(t, bb.try(follow(room, "b0", "c3")))
@@ -173,7 +174,7 @@ func TestWhatRevokesAnInvitation(t *testing.T) {
 
 			c.story(aa, room)
 
-			require.Equal(t, c.isRevoked, aa.try(follow(room, "a1", "a9")) == NotFound)
+			require.Equal(t, c.isRevoked, aa.try(follow(room, "a1", "a9")) == coded.NotFound)
 		})
 	}
 }
@@ -190,13 +191,13 @@ func TestRemovedUserNeedsANewerInvitation(t *testing.T) {
 	bb.do(link(room, "b0")) // later by the clock, but without knowing of the removal
 	aa.w.replicateAll(true)
 
-	removed := &Refusal{Code: Forbidden, Message: sentence.InviteBeforeRemoval}
+	removed := coded.New(coded.Forbidden, sentence.InviteBeforeRemoval)
 	require.Equal(t, removed, aa.append(follow(room, "a0", "a2"))[0].Refusal)
 	require.Equal(t, removed, aa.append(follow(room, "a0", "a2:bot"))[0].Refusal)
 	require.Equal(t, removed, bb.append(follow(room, "b0", "a2"))[0].Refusal)
 	require.Empty(t, aa.try(follow(room, "a0", "a3")), "a3 has left by choice")
 
-	require.Equal(t, sentence.YouAreBanned, aa.append(follow(room, "a0", "a4"))[0].Refusal.Message)
+	require.Equal(t, sentence.YouAreBanned, aa.append(follow(room, "a0", "a4"))[0].Refusal.Text)
 	aa.do(setBan(room, "a0", "a4", false))
 	require.Equal(t, removed, aa.append(follow(room, "a0", "a4"))[0].Refusal)
 
@@ -226,7 +227,7 @@ func TestExclusionRevokesTheInvitationOfAConcurrentJoin(t *testing.T) {
 			bb.do(follow(room, "b0", "b1"))
 			aa.w.replicateAll(true)
 
-			require.Equal(t, NotFound, bb.try(follow(room, "b0", "b2")))
+			require.Equal(t, coded.NotFound, bb.try(follow(room, "b0", "b2")))
 		})
 	}
 }
@@ -242,7 +243,7 @@ func TestDeactivationRevokesAnInvitationEvenIfItsEndArrivesWithIt(t *testing.T) 
 	aa.setActive("b1", true)
 	aa.w.replicateAll(true)
 
-	require.Equal(t, NotFound, bb.try(follow(room, "b0", "b2")))
+	require.Equal(t, coded.NotFound, bb.try(follow(room, "b0", "b2")))
 }
 
 func TestVoidRemovalRevokesNoInvitation(t *testing.T) {
@@ -279,7 +280,7 @@ func TestAdoptionRevokesTheInvitationOfAnExcludedUser(t *testing.T) {
 			exclude(aa, room, "b1", false)
 			aa.do(&logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: moving[0], Adopt: true}})
 
-			require.Equal(t, NotFound, aa.try(follow(room, "b0", "b2")))
+			require.Equal(t, coded.NotFound, aa.try(follow(room, "b0", "b2")))
 			require.Equal(t, []string{"revoked b0 b1"}, aa.revocationNotices(room))
 		})
 	}
@@ -301,7 +302,7 @@ func TestRecoveredRegionRevokesTheInvitationOfAnExcludedUser(t *testing.T) {
 			bb.lose(0)
 			aa.w.replicateAll(true)
 
-			require.Equal(t, NotFound, bb.try(follow(room, "b0", "b2")))
+			require.Equal(t, coded.NotFound, bb.try(follow(room, "b0", "b2")))
 		})
 	}
 }
@@ -324,7 +325,7 @@ func TestEntriesOfVersion10LeaveInvitationsToExcludedUsers(t *testing.T) {
 
 	aa.version = versionExclusions
 	aa.remove(room, "a0", "a1")
-	require.Equal(t, Forbidden, aa.try(follow(room, "a0", "a1")), "an invitation from before the upgrade")
+	require.Equal(t, coded.Forbidden, aa.try(follow(room, "a0", "a1")), "an invitation from before the upgrade")
 }
 
 func TestDeletedRoomListsNoJoinsUnderItsUsers(t *testing.T) {

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -17,7 +18,8 @@ func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
 	conv, err := event.ConvFromBytes(m.GetInvitation().GetConv())
 	secret := m.GetInvitation().GetSecret()
 	if err != nil || secret == "" || len(secret) > maxSecret {
-		return refuse(BadRequest, "invitation: want a conversation and a secret of at most %d bytes", maxSecret), nil
+		return refuse(coded.BadRequest, "invitation: want a conversation and a secret of at most %d bytes",
+			maxSecret), nil
 	}
 
 	key := invitationKey(conv, secret)
@@ -37,7 +39,7 @@ func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
 		x.Used = 0
 		return Result{}, t.put(key, x)
 	case event.CheckRegion(m.GetTo()) != nil || m.GetTo() == t.s.region:
-		return refuse(BadRequest, "to: %.70q: want another region", m.GetTo()), nil
+		return refuse(coded.BadRequest, "to: %.70q: want another region", m.GetTo()), nil
 	}
 
 	c, err := t.loadConversation(conv)
@@ -60,7 +62,7 @@ func (t *txn) moveInvitation(m *logpb.InvitationMove) (Result, error) {
 // its creator has left the room, or that one of its users was excluded.
 func (t *txn) adoptInvitation(conv event.Conv, x *logpb.Invitation) (Result, error) {
 	if event.CheckRegion(x.GetMadeIn()) != nil || x.GetUses() > event.MaxInvitationUses {
-		return refuse(BadRequest, "invitation: want a region and at most %d uses", event.MaxInvitationUses), nil
+		return refuse(coded.BadRequest, "invitation: want a region and at most %d uses", event.MaxInvitationUses), nil
 	}
 
 	c, member, err := t.storedMemberOf(conv, x.GetBy())

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -14,7 +15,7 @@ func TestAdoptionNeverRevivesAnInvitation(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa, room := rs.at("aa"), event.NewRoom()
-	do := func(cmd *logpb.Command) *Refusal {
+	do := func(cmd *logpb.Command) *coded.Error {
 		aa.clock++
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{cmd}})[0].Refusal
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -55,7 +56,7 @@ func TestInvitationStaysEndedAfterARecoveryFromAnOlderBackup(t *testing.T) {
 			for _, user := range users[:c.usesLeft] {
 				require.Empty(t, aa.try(join(room, user)))
 			}
-			require.Equal(t, NotFound, aa.try(join(room, users[c.usesLeft])))
+			require.Equal(t, coded.NotFound, aa.try(join(room, users[c.usesLeft])))
 		})
 	}
 }

@@ -5,6 +5,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -14,14 +16,14 @@ func TestEndedInvitationIsRefused(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa, room := rs.at("aa"), event.NewRoom()
-	change := func(secret string, x *logpb.InvitationChange) *Refusal {
+	change := func(secret string, x *logpb.InvitationChange) *coded.Error {
 		if x.Invitation == nil {
 			x.Invitation = &logpb.Invitation{}
 		}
 		x.Invitation.Conv, x.Invitation.Secret = room[:], secret
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Invitation: x}}})[0].Refusal
 	}
-	join := func(secret, user string) *Refusal {
+	join := func(secret, user string) *coded.Error {
 		return change(secret, &logpb.InvitationChange{Joins: &logpb.Member{User: user, Home: "aa", Role: event.RoleMember}})
 	}
 	aa.apply(&logpb.Entry{Commands: []*logpb.Command{{CreateConversation: &logpb.ConversationChange{
@@ -30,7 +32,7 @@ func TestEndedInvitationIsRefused(t *testing.T) {
 	for secret, uses := range map[string]uint32{"one use": 1, "many uses": 100} {
 		require.Nil(t, change(secret, &logpb.InvitationChange{Invitation: &logpb.Invitation{By: "a0", Uses: uses, Expires: aa.clock + 1_000}}))
 	}
-	ended := &Refusal{Code: NotFound, Message: "This invite link has expired or was revoked. Ask for a new one."}
+	ended := coded.New(coded.NotFound, sentence.InviteExpired)
 	require.Nil(t, join("one use", "a1"))
 	require.Equal(t, ended, join("one use", "a2"))
 	aa.clock += 999
@@ -47,16 +49,16 @@ func TestNewcomerSpendsAUseBeforeEnteringTheRoom(t *testing.T) {
 		room := aa.room("a0")
 		invitation := &logpb.Invitation{Conv: room[:], By: "a0", Secret: "s", Uses: 1, Expires: aa.clock + 1e6}
 		aa.do(&logpb.Command{Invitation: &logpb.InvitationChange{Invitation: invitation}})
-		take := func(step logpb.InvitationChange_Step, user string) Code {
+		take := func(step logpb.InvitationChange_Step, user string) coded.Code {
 			joins := &logpb.Member{User: user, Home: "aa", Role: event.RoleMember}
 			x := &logpb.InvitationChange{Invitation: invitation, Joins: joins, Step: step}
 			return aa.try(&logpb.Command{Invitation: x})
 		}
 		aa.do(setBan(room, event.Administrator, "a3", true))
-		require.Equal(t, Forbidden, take(logpb.InvitationChange_SPEND, "a3"))
+		require.Equal(t, coded.Forbidden, take(logpb.InvitationChange_SPEND, "a3"))
 		require.Empty(t, take(logpb.InvitationChange_SPEND, "a1"))
 		require.Equal(t, version < versionSignUp, aa.CheckMember(room, "a1") == nil)
-		require.Equal(t, NotFound, take(logpb.InvitationChange_SPEND, "a2"))
+		require.Equal(t, coded.NotFound, take(logpb.InvitationChange_SPEND, "a2"))
 		require.Empty(t, take(logpb.InvitationChange_ENTER, "a1"))
 		require.Equal(t, []string{"a0", "a1"}, aa.names(room))
 	}

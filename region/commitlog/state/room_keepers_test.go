@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -33,7 +34,7 @@ func TestRegionThatLeavesConcurrentlyLearnsOfTheMembersItHasMissed(t *testing.T)
 	aa.remove(room, "a0", "a0")
 	aa.w.replicateAll(true)
 	require.Empty(t, aa.listed(logpb.RoomsQuery_PUBLIC, ""))
-	require.Equal(t, NotFound, aa.try(enter(room, "a1")))
+	require.Equal(t, coded.NotFound, aa.try(enter(room, "a1")))
 }
 
 func TestJoinThroughAStaleCopyIsVoidAndSoIsItsDeletion(t *testing.T) {

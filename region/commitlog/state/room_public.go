@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -36,8 +37,8 @@ const (
 )
 
 // NotPublic is the refusal for joining a room that is not public. It does not reveal whether the room exists.
-func NotPublic() *Refusal {
-	return refuseWith(NotFound, sentence.RoomNotPublic).Refusal
+func NotPublic() *coded.Error {
+	return refuseWith(coded.NotFound, sentence.RoomNotPublic).Refusal
 }
 
 // joinPublicRoom adds users to a public room in one event. If one of them may not join, none does.
@@ -50,7 +51,7 @@ func (t *txn) joinPublicRoom(id event.Conv, users []*logpb.Member) (Result, erro
 func (t *txn) joinDefaultRoom(x *logpb.Joins) (Result, error) {
 	id, err := event.ConvFromBytes(x.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 	return t.joinRoomIn(logpb.RoomsQuery_DEFAULT, id, x.GetMembers())
 }
@@ -102,7 +103,7 @@ func (t *txn) admitVisitors(c *conversation, joining []event.Member) (Result, er
 		return Result{}, nil
 	}
 	if isImporting, err := t.isBeingImported(c); err != nil || isImporting {
-		return refuseWith(Conflict, sentence.RoomImporting), err
+		return refuseWith(coded.Conflict, sentence.RoomImporting), err
 	}
 
 	if err := t.actAs(c, joining[0].User, logpb.Basis_VISITOR); err != nil {

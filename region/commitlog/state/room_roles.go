@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -17,7 +18,7 @@ import (
 func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	named := uniqueMembers(m.GetMembers())
 	if len(named) == 0 || (named[0].Role != event.RoleOwner && named[0].Role != event.RoleMember) {
-		return refuse(BadRequest, "role: want %s or %s, and users", event.RoleOwner, event.RoleMember), nil
+		return refuse(coded.BadRequest, "role: want %s or %s, and users", event.RoleOwner, event.RoleMember), nil
 	}
 
 	role := named[0].Role
@@ -38,7 +39,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 			return Result{}, err
 		}
 		if membership == nil || membership.GetLeft() {
-			return refuseWith(NotFound, sentence.UserNotMember(member.User)), nil
+			return refuseWith(coded.NotFound, sentence.UserNotMember(member.User)), nil
 		}
 		if r, err := t.rankOf(member.User); err != nil || (r == rankDeactivated && role == event.RoleOwner) {
 			return refuseDeactivated(member.User), err
@@ -60,7 +61,7 @@ func (t *txn) setRoles(c *conversation, m *logpb.ConversationChange) (Result, er
 	}
 	if role == event.RoleMember && (c.successor == "" || t.version < versionDecisions) {
 		if isOwned, err := t.hasOwner(c, rankBot, given); err != nil || !isOwned {
-			return refuseWith(Forbidden, sentence.RoomNeedsOwner), err
+			return refuseWith(coded.Forbidden, sentence.RoomNeedsOwner), err
 		}
 	}
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -76,9 +77,9 @@ func TestOwnersChangeRooms(t *testing.T) {
 		room := aa.room("a0", "b0", "c0")
 		aa.w.replicateAll(true)
 		for _, cmd := range []*logpb.Command{rename(room, "b0", "mine"), topic(room, "b0", "mine"), role(room, "b0", event.RoleOwner, "b0"), role(room, "a0", event.RoleMember, "a0")} {
-			require.Equal(t, Forbidden, aa.append(cmd)[0].Refusal.Code)
+			require.Equal(t, coded.Forbidden, aa.append(cmd)[0].Refusal.Code)
 		}
-		require.Equal(t, NotFound, aa.append(rename(room, "d0", "mine"))[0].Refusal.Code)
+		require.Equal(t, coded.NotFound, aa.append(rename(room, "d0", "mine"))[0].Refusal.Code)
 		aa.do(role(room, "a0", event.RoleOwner, "b0"))
 		aa.w.replicateAll(true)
 		bb.clock += 10
@@ -110,7 +111,7 @@ func TestRoomThatEverybodyLeftStaysClosed(t *testing.T) {
 	aa.remove(room, "a0", "a0", "a1")
 	r := aa.append(&logpb.Command{CreateConversation: membership(room, "a0", "a0", "a2")})[0]
 	require.NotNil(t, r.Refusal)
-	require.Equal(t, Forbidden, r.Refusal.Code)
+	require.Equal(t, coded.Forbidden, r.Refusal.Code)
 	require.Contains(t, r.Refusal.Message, "want a new key")
 	in, err := aa.Conversations("a2", 1)
 	require.NoError(t, err)
@@ -130,7 +131,7 @@ func TestRoomIsChangedOnlyAfterItsEventsAreRecovered(t *testing.T) {
 	rename := &logpb.Command{ChangeRoom: &logpb.ConversationChange{Conv: id[:], By: "b0", Kind: event.KindRename, Name: "tea"}}
 	refusal := bb.append(rename)[0].Refusal
 	require.NotNil(t, refusal)
-	require.Equal(t, Conflict, refusal.Code)
+	require.Equal(t, coded.Conflict, refusal.Code)
 
 	rs.pause = goOn
 	rs.replicateAll(true)

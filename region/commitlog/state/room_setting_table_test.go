@@ -7,6 +7,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -70,8 +71,8 @@ func TestCommandsWithALaterSettingAreRefusedAsByAnOlderBinary(t *testing.T) {
 		} {
 			require.False(t, Supports(Version, cmd), "a leader refuses command %d as unsupported", i)
 			require.True(t, Supports(Version+1, cmd), i)
-			cmd.RequestId = []byte{byte(i)}              // the state stores the refusal
-			require.Equal(t, BadRequest, aa.try(cmd), i) // an older leader proposes it
+			cmd.RequestId = []byte{byte(i)}                    // the state stores the refusal
+			require.Equal(t, coded.BadRequest, aa.try(cmd), i) // an older leader proposes it
 		}
 	})
 	aa.requireSameWithoutTestSetting()

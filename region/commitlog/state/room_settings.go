@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -23,7 +24,7 @@ func (t *txn) isRoomChange(e *event.Event) bool {
 func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, member, err := t.memberOf(id, m.GetBy())
@@ -35,7 +36,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 	case c.kind != event.ConvRoom:
 		return c.refuseDirect(sentence.GroupHasNoSettings, sentence.DirectHasNoSettings), nil
 	case member.GetRole() != event.RoleOwner, m.GetBy() == event.Administrator: // a token may carry any name
-		return refuseWith(Forbidden, sentence.OnlyOwnersChangeSettings), nil
+		return refuseWith(coded.Forbidden, sentence.OnlyOwnersChangeSettings), nil
 	}
 
 	if err := t.actAsMember(c, member); err != nil {
@@ -49,7 +50,7 @@ func (t *txn) configureRoom(m *logpb.ConversationChange) (Result, error) {
 func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil {
-		return refuse(BadRequest, "conv: %v", err), nil
+		return refuse(coded.BadRequest, "conv: %v", err), nil
 	}
 
 	c, err := t.loadConversation(id)
@@ -73,15 +74,15 @@ func (t *txn) administerRoom(m *logpb.ConversationChange) (Result, error) {
 
 	isOpen, err := t.admits(c, logpb.RoomsQuery_PUBLIC)
 	if err != nil || (slices.Contains(m.GetSettings(), event.SettingDefault) && (!isOpen || c.settings.IsArchived())) {
-		return refuse(Conflict, "Only a public room that isn't archived can be a default room."), err
+		return refuse(coded.Conflict, "Only a public room that isn't archived can be a default room."), err
 	}
 	t.keepInvitationsIf(m.GetKeepsInvitations())
 	return t.changeSettings(c, event.Administrator, m.GetSettings())
 }
 
 // NoSuchRoom is the refusal for a room that the directory does not list.
-func NoSuchRoom(id event.Conv) *Refusal {
-	return refuseWith(NotFound, sentence.RoomNotFound(id)).Refusal
+func NoSuchRoom(id event.Conv) *coded.Error {
+	return refuseWith(coded.NotFound, sentence.RoomNotFound(id)).Refusal
 }
 
 // changeSettings writes an event for each setting that changes. A deletion or a ban must be the only setting in the
@@ -124,18 +125,18 @@ func (t *txn) writeSetting(c *conversation, by, text string) (Result, error) {
 }
 
 // checkSettings refuses settings that a room cannot have.
-func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
+func (t *txn) checkSettings(c *conversation, texts []string) *coded.Error {
 	known := settingsIn(t.version)
 	if len(texts) > len(known) {
-		return refuse(BadRequest, "settings: %d at once: want at most %d", len(texts), len(known)).Refusal
+		return refuse(coded.BadRequest, "settings: %d at once: want at most %d", len(texts), len(known)).Refusal
 	}
 
 	for _, text := range texts {
 		if _, ok := known.byText(text); !ok {
-			return refuse(BadRequest, "settings: %.80q: want one of %v", text, known).Refusal
+			return refuse(coded.BadRequest, "settings: %.80q: want one of %v", text, known).Refusal
 		}
 		if text == event.SettingPublic && t.isEncrypted(c) {
-			return refuseWith(Forbidden, sentence.EncryptedRoomNotPublic).Refusal
+			return refuseWith(coded.Forbidden, sentence.EncryptedRoomNotPublic).Refusal
 		}
 		if text == event.SettingPublic && strings.TrimSpace(c.name) == "" {
 			return refuseUnnamed().Refusal
@@ -144,13 +145,13 @@ func (t *txn) checkSettings(c *conversation, texts []string) *Refusal {
 	return nil
 }
 
-func refuseUnnamed() Result { return refuseWith(BadRequest, sentence.RoomNeedsName) }
+func refuseUnnamed() Result { return refuseWith(coded.BadRequest, sentence.RoomNeedsName) }
 
 func refuseRestoring() Result {
-	return refuseWith(Conflict, sentence.RoomRestoring)
+	return refuseWith(coded.Conflict, sentence.RoomRestoring)
 }
 
-func refuseArchived() Result { return refuseWith(Forbidden, sentence.RoomArchived) }
+func refuseArchived() Result { return refuseWith(coded.Forbidden, sentence.RoomArchived) }
 
 // createRoom writes the first join of a room, and then its settings. The room has these settings from the start,
 // because the join announces it to its members.
@@ -214,7 +215,9 @@ func (t *txn) mergeSettings(c *conversation, x *logpb.RoomSettings) {
 
 // checkSettingsFor is checkMayPost for an event. Members who can't post may still delete, and react to an
 // announcement: see event_read_only.go.
-func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Member, asMember bool) (*Refusal, error) {
+func (t *txn) checkSettingsFor(
+	c *conversation, e *event.Event, sender *logpb.Member, asMember bool,
+) (*coded.Error, error) {
 	isOpenReaction := e.Kind == event.KindReaction && !c.settings.IsArchived()
 	if t.version < versionReadOnlySenders && (e.Kind == event.KindDelete || isOpenReaction) {
 		return nil, nil
@@ -234,7 +237,7 @@ func (t *txn) checkSettingsFor(c *conversation, e *event.Event, sender *logpb.Me
 
 // checkMayPost refuses a message that the settings of a room do not allow. A bot may announce if it or its creator is
 // an owner. With asMember, ownership is ignored.
-func (t *txn) checkMayPost(c *conversation, sender *logpb.Member, asMember bool) (*Refusal, error) {
+func (t *txn) checkMayPost(c *conversation, sender *logpb.Member, asMember bool) (*coded.Error, error) {
 	switch {
 	case c.settings.IsArchived():
 		return refuseArchived().Refusal, nil
@@ -250,5 +253,5 @@ func (t *txn) checkMayPost(c *conversation, sender *logpb.Member, asMember bool)
 	if err != nil || (creator.GetRole() == event.RoleOwner && !asMember) {
 		return nil, err
 	}
-	return refuseWith(Forbidden, sentence.OnlyOwnersPost).Refusal, nil
+	return refuseWith(coded.Forbidden, sentence.OnlyOwnersPost).Refusal, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -83,7 +84,7 @@ func TestDirectoryFollowsNamesTopicsAndSettings(t *testing.T) {
 	require.Equal(t, []string{"Café"}, bb.listed(public, ""))
 	bb.remove(cafe, "b0", "b0")
 	require.Empty(t, bb.listed(all, ""), "bb would not learn that the room is private")
-	require.Equal(t, NotFound, bb.try(enter(cafe, "b1")))
+	require.Equal(t, coded.NotFound, bb.try(enter(cafe, "b1")))
 
 	page, err := aa.Rooms(&logpb.RoomsQuery{Scope: all, Conv: hidden[:]})
 	require.NoError(t, err)
@@ -96,7 +97,7 @@ func TestRoomsFromBeforeTheUpgradeAreListed(t *testing.T) {
 	defer func() { require.NoError(t, s.Close()) }()
 	s.apply(&logpb.Entry{Bootstrap: &logpb.Bootstrap{Origin: s.origin, Shards: 1}})
 	room := s.publicRoom("old", "a0")
-	require.Equal(t, Unsupported, s.try(configure(room, "a0", event.SettingPublic)))
+	require.Equal(t, coded.Unsupported, s.try(configure(room, "a0", event.SettingPublic)))
 	require.Empty(t, s.listed(logpb.RoomsQuery_ALL, ""))
 	s.indexAll(versionRooms)
 	require.Equal(t, []string{"old"}, s.listed(logpb.RoomsQuery_ALL, ""))
@@ -115,41 +116,41 @@ func TestSettingsDecideWhoMayDoWhat(t *testing.T) {
 	}
 	for i, step := range []struct {
 		command *logpb.Command
-		want    Code
+		want    coded.Code
 	}{
-		{change(event.KindRename), BadRequest},
-		{configure(room, "a1", event.SettingAnnouncement), Forbidden},
-		{configure(room, "a1", event.SettingDeleted), Forbidden},
-		{configure(room, "a2", event.SettingDeleted), NotFound},
-		{configure(room, "a0", "purple"), BadRequest},
-		{&logpb.Command{CreateConversation: unnamed}, BadRequest},
+		{change(event.KindRename), coded.BadRequest},
+		{configure(room, "a1", event.SettingAnnouncement), coded.Forbidden},
+		{configure(room, "a1", event.SettingDeleted), coded.Forbidden},
+		{configure(room, "a2", event.SettingDeleted), coded.NotFound},
+		{configure(room, "a0", "purple"), coded.BadRequest},
+		{&logpb.Command{CreateConversation: unnamed}, coded.BadRequest},
 
 		{configure(room, "a0", event.SettingAnnouncement), ""},
-		{attempt(room, "a1", event.KindMessage, none), Forbidden},
-		{attempt(room, "a1", event.KindMessage, own), Forbidden},
-		{attempt(room, "a1", event.KindEdit, own), Forbidden},
-		{attempt(room, "a1:feed", event.KindMessage, none), Forbidden},
+		{attempt(room, "a1", event.KindMessage, none), coded.Forbidden},
+		{attempt(room, "a1", event.KindMessage, own), coded.Forbidden},
+		{attempt(room, "a1", event.KindEdit, own), coded.Forbidden},
+		{attempt(room, "a1:feed", event.KindMessage, none), coded.Forbidden},
 		{attempt(room, "a1", event.KindReaction, own), ""},
 		{attempt(room, "a0:feed", event.KindMessage, none), ""},
 		{attempt(room, "a0", event.KindMessage, none), ""},
 
 		{administer(room, event.SettingArchived), ""},
-		{attempt(room, "a0", event.KindMessage, own), Forbidden},
-		{attempt(room, "a0", event.KindReaction, own), Forbidden},
-		{change(event.KindTopic), Forbidden},
-		{&logpb.Command{AddMembers: membership(room, "a0", "a2")}, Forbidden},
-		{link(room, "a1"), Forbidden},
-		{follow(room, "a0", "a2"), Forbidden},
+		{attempt(room, "a0", event.KindMessage, own), coded.Forbidden},
+		{attempt(room, "a0", event.KindReaction, own), coded.Forbidden},
+		{change(event.KindTopic), coded.Forbidden},
+		{&logpb.Command{AddMembers: membership(room, "a0", "a2")}, coded.Forbidden},
+		{link(room, "a1"), coded.Forbidden},
+		{follow(room, "a0", "a2"), coded.Forbidden},
 		{enter(room, "a4"), ""},
-		{attempt(room, "a4", event.KindMessage, none), Forbidden},
-		{administer(room, event.SettingDefault), Conflict},
+		{attempt(room, "a4", event.KindMessage, none), coded.Forbidden},
+		{administer(room, event.SettingDefault), coded.Conflict},
 		{posting(room, "a1", "undo", event.Event{Kind: event.KindDelete, Ref: own}), ""},
 
 		{configure(room, "a0", event.SettingDiscussion, event.SettingUnarchived), ""},
 		{enter(room, "a2"), ""},
 		{attempt(room, "a2", event.KindMessage, none), ""},
 		{configure(room, "a0", event.SettingPrivate), ""},
-		{enter(room, "a3"), NotFound},
+		{enter(room, "a3"), coded.NotFound},
 	} {
 		require.Equal(t, step.want, aa.try(step.command), "step %d: %v", i, step.command)
 	}
@@ -198,7 +199,7 @@ func TestNewcomersJoinADefaultRoomOnce(t *testing.T) {
 
 	room := aa.publicRoom("general", "a0")
 	join := &logpb.Command{JoinDefaultRoom: enter(room, "a1").GetJoins()}
-	require.Equal(t, NotFound, aa.try(join))
+	require.Equal(t, coded.NotFound, aa.try(join))
 	aa.do(administer(room, event.SettingDefault))
 	aa.do(join)
 	require.Equal(t, []string{"a0", "a1"}, aa.names(room))
@@ -258,8 +259,8 @@ func TestDeletionReachesEveryRegionAndWinsAgainstLaterWrites(t *testing.T) {
 			s.checkBuried(room)
 			require.False(t, s.stores("secret"), s.region)
 		}
-		require.Equal(t, NotFound, bb.try(attempt(room, "b0", event.KindMessage, event.ID{})))
-		require.Equal(t, Forbidden, aa.try(&logpb.Command{CreateConversation: membership(room, "a0", "a0")}))
+		require.Equal(t, coded.NotFound, bb.try(attempt(room, "b0", event.KindMessage, event.ID{})))
+		require.Equal(t, coded.Forbidden, aa.try(&logpb.Command{CreateConversation: membership(room, "a0", "a0")}))
 	}
 }
 
@@ -286,7 +287,7 @@ func TestRegionThatFinalizesLateGetsSettingsAndDeletions(t *testing.T) {
 
 	bb.indexAll(versionRooms)
 	aa.w.replicateAll(true)
-	require.Equal(t, Forbidden, bb.try(attempt(archived, "b0", event.KindMessage, event.ID{})))
+	require.Equal(t, coded.Forbidden, bb.try(attempt(archived, "b0", event.KindMessage, event.ID{})))
 	bb.checkBuried(deleted)
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"unicode/utf8"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -14,7 +15,7 @@ import (
 // changeTopic sets or clears a room's topic.
 func (t *txn) changeTopic(c *conversation, m *logpb.ConversationChange) (Result, error) {
 	if len(m.GetTopic()) > event.MaxTopic || !utf8.ValidString(m.GetTopic()) {
-		return refuse(BadRequest, "topic: %d bytes, want UTF-8 up to %d", len(m.GetTopic()), event.MaxTopic), nil
+		return refuse(coded.BadRequest, "topic: %d bytes, want UTF-8 up to %d", len(m.GetTopic()), event.MaxTopic), nil
 	}
 	if m.GetTopic() == c.topic.GetText() {
 		return Result{}, nil

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -21,7 +22,7 @@ import (
 func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 	id, err := event.ConvFromBytes(m.GetConv())
 	if err != nil || !id.IsPinned() || m.GetKind() != event.ConvRoom {
-		return refuse(BadRequest, "conv: %s %x: want a room with an ID from event.PinnedRoom",
+		return refuse(coded.BadRequest, "conv: %s %x: want a room with an ID from event.PinnedRoom",
 			m.GetKind(), m.GetConv()), nil
 	}
 	if refusal := t.checkZone(id, m.GetZone()); refusal != nil {
@@ -31,19 +32,19 @@ func (t *txn) createPinnedRoom(m *logpb.ConversationChange) (Result, error) {
 }
 
 // checkZone refuses a conversation that this region may not store, and a zone that contradicts the ID.
-func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *Refusal {
+func (t *txn) checkZone(id event.Conv, zone *logpb.Zone) *coded.Error {
 	if t.version < versionZones || (zone == nil && !id.IsPinned()) {
 		return nil
 	}
 
 	if !id.IsPinned() {
-		return refuse(BadRequest, "zone: %s is not the ID of a pinned room: want no zone", id).Refusal
+		return refuse(coded.BadRequest, "zone: %s is not the ID of a pinned room: want no zone", id).Refusal
 	}
 	if err := zone.Check(); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal
+		return refuse(coded.BadRequest, "%v", err).Refusal
 	}
 	if !zone.Allows(t.s.region) {
-		return refuseWith(Forbidden, sentence.ZoneExcludesRegion(zone.GetName(), t.s.region)).Refusal
+		return refuseWith(coded.Forbidden, sentence.ZoneExcludesRegion(zone.GetName(), t.s.region)).Refusal
 	}
 	return nil
 }
@@ -63,7 +64,7 @@ func (t *txn) haveZonesChanged(p *logpb.LinkPosition, x *logpb.Reconciliation) b
 }
 
 // checkHomesInZone refuses a join to a pinned room if the latest known home of one of its users is outside the zone.
-func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, error) {
+func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*coded.Error, error) {
 	if c.zone == nil {
 		return nil, nil
 	}
@@ -81,8 +82,8 @@ func (t *txn) checkHomesInZone(c *conversation, join *event.Event) (*Refusal, er
 }
 
 // OutsideZone is the refusal for a new member whose home region may not store the room.
-func OutsideZone(m *logpb.Member, zone *logpb.Zone) *Refusal {
-	return refuseWith(Forbidden, sentence.ZoneExcludesUser(m.GetUser(), zone.GetName(), m.GetHome())).Refusal
+func OutsideZone(m *logpb.Member, zone *logpb.Zone) *coded.Error {
+	return refuseWith(coded.Forbidden, sentence.ZoneExcludesUser(m.GetUser(), zone.GetName(), m.GetHome())).Refusal
 }
 
 // residencyOf returns the Residency of a region, based on the zones of the rooms stored here.
@@ -153,10 +154,10 @@ func BareDeletion(item *logpb.ReplicationItem) *logpb.ReplicationItem {
 }
 
 // planBareDeletion plans to delete an event, if this region has its conversation.
-func (p *itemPlan) planBareDeletion(target *logpb.Event) *Refusal {
+func (p *itemPlan) planBareDeletion(target *logpb.Event) *coded.Error {
 	conv, err := event.ConvFromBytes(target.GetConv())
 	if err := cmp.Or(err, event.CheckOrigin(target.GetOrigin())); err != nil {
-		return refuse(BadRequest, "deleted: %v", err).Refusal
+		return refuse(coded.BadRequest, "deleted: %v", err).Refusal
 	}
 
 	p.add(func() error {

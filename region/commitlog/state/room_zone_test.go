@@ -8,6 +8,8 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -109,8 +111,8 @@ func TestUsersFromOutsideTheZoneCannotJoin(t *testing.T) {
 			{Invitation: &logpb.InvitationChange{Invitation: invitation, Joins: membership(room, "", user).GetMembers()[0]}},
 			{Joins: &logpb.Joins{Conv: room[:], Secret: "s", Members: membership(room, "", user).GetMembers()}},
 		} {
-			want := user + " can't join this room. It's stored only in the ab zone, and their home region, cc, can't store it."
-			require.Equal(t, &Refusal{Code: Forbidden, Message: want}, aa.append(cmd)[0].Refusal)
+			want := coded.New(coded.Forbidden, sentence.ZoneExcludesUser(user, "ab", "cc"))
+			require.Equal(t, want, aa.append(cmd)[0].Refusal)
 		}
 	}
 	v, err := aa.Conversation(another)
@@ -131,21 +133,21 @@ func TestRoomNeedsAZoneThatMatchesItsIDAndRegion(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		m    *logpb.ConversationChange
-		want Code
+		want coded.Code
 	}{
-		"no zone":        {with(room, nil), BadRequest},
-		"no regions":     {with(room, &logpb.Zone{Name: "ab"}), BadRequest},
-		"an ordinary ID": {with(rooms[0], zones[room]), BadRequest},
-		"other regions":  {with(room, zones[pinnedRooms[1]]), Forbidden},
+		"no zone":        {with(room, nil), coded.BadRequest},
+		"no regions":     {with(room, &logpb.Zone{Name: "ab"}), coded.BadRequest},
+		"an ordinary ID": {with(rooms[0], zones[room]), coded.BadRequest},
+		"other regions":  {with(room, zones[pinnedRooms[1]]), coded.Forbidden},
 	} {
 		require.Equal(t, c.want, aa.append(&logpb.Command{CreatePinnedRoom: c.m})[0].Refusal.Code, name)
 		snapshot := &logpb.ConversationSnapshot{Conv: c.m.GetConv(), Kind: event.ConvRoom, Zone: c.m.GetZone()}
 		batch := &logpb.ReplicationBatch{Origin: "bb.1", Items: []*logpb.ReplicationItem{{Snapshot: snapshot}}}
 		require.Equal(t, c.want, aa.apply(&logpb.Entry{Replicated: batch})[0].Refusal.Code, "a snapshot with %s", name)
 	}
-	require.Equal(t, BadRequest, aa.append(&logpb.Command{CreateConversation: with(room, nil)})[0].Refusal.Code)
+	require.Equal(t, coded.BadRequest, aa.append(&logpb.Command{CreateConversation: with(room, nil)})[0].Refusal.Code)
 	aa.version = 3
-	require.Equal(t, Unsupported, aa.append(creation(room, "a0"))[0].Refusal.Code)
+	require.Equal(t, coded.Unsupported, aa.append(creation(room, "a0"))[0].Refusal.Code)
 }
 
 // However a member's home comes to be outside, that region gets nothing. Back in the zone they have the whole room.

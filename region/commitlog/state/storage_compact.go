@@ -9,6 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -137,7 +138,7 @@ func (t *txn) lastRowOverSize(size uint64) (uint64, error) {
 // setReaderPosition records how far another region has replicated this log, and when it began to reconcile.
 func (t *txn) setReaderPosition(x *logpb.ReaderPosition) (Result, error) {
 	if err := event.CheckRegion(x.GetRegion()); err != nil || x.GetRow() > t.s.meta.GetRows() {
-		return refuse(BadRequest, "read position: region %q, row %d: want a region, and a row up to %d",
+		return refuse(coded.BadRequest, "read position: region %q, row %d: want a region, and a row up to %d",
 			x.GetRegion(), x.GetRow(), t.s.meta.GetRows()), nil
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -30,7 +31,7 @@ func TestCompactRemovesWhatAllReadersHave(t *testing.T) {
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{{Compact: x}}})[0].Progress
 	}
 	all := func(*logpb.Compact) {}
-	reached := func(region string, row uint64) *Refusal {
+	reached := func(region string, row uint64) *coded.Error {
 		return aa.apply(&logpb.Entry{Commands: []*logpb.Command{{ReaderPosition: &logpb.ReaderPosition{Region: region, Row: row}}}})[0].Refusal
 	}
 	require.Zero(t, compact(all), "two regions have said nothing")

@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -15,18 +16,18 @@ func TestPartitionChangesOnlyFromTheOneThatACommandNames(t *testing.T) {
 
 	for _, step := range []struct {
 		id, replaces string
-		refusal      Code
+		refusal      coded.Code
 		want         string
 	}{
-		{id: "", refusal: BadRequest},
+		{id: "", refusal: coded.BadRequest},
 		{id: "first", want: "first"},
 		{id: "first", want: "first"}, // a retry
-		{id: "rival", refusal: Conflict, want: "first"},
+		{id: "rival", refusal: coded.Conflict, want: "first"},
 		{id: "second", replaces: "first", want: "second"},
-		{id: "third", replaces: "first", refusal: Conflict, want: "second"},
+		{id: "third", replaces: "first", refusal: coded.Conflict, want: "second"},
 	} {
 		use := &logpb.Command{UsePartition: &logpb.Partition{Id: step.id, Replaces: step.replaces}}
-		var refusal Code
+		var refusal coded.Code
 		if r := aa.apply(&logpb.Entry{Commands: []*logpb.Command{use}})[0].Refusal; r != nil {
 			refusal = r.Code
 		}

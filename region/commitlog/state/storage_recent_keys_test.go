@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -17,7 +18,7 @@ func (s *testRegion) requireRepeats(room event.Conv, count int) {
 	s.w.t.Helper()
 	for i := range count {
 		message := &logpb.Event{Conv: room[:], From: "a0", Key: fmt.Sprint(i), Kind: event.KindMessage, Text: "other"}
-		require.Equal(s.w.t, Conflict, s.try(&logpb.Command{PostEvent: message}), "key %d", i)
+		require.Equal(s.w.t, coded.Conflict, s.try(&logpb.Command{PostEvent: message}), "key %d", i)
 	}
 }
 

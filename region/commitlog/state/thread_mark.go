@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -69,7 +70,7 @@ func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
 	user := x.GetUser()
 	conv, err := checkMark(&logpb.ReadMark{Conv: x.GetConv(), User: user, Upto: x.GetUpto()})
 	if err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	c, member, err := t.memberOf(conv, user)
@@ -78,7 +79,7 @@ func (t *txn) markThread(x *logpb.MarkThread) (Result, error) {
 	}
 	th, err := t.findThread(conv, id)
 	if err != nil || !c.mayHave(id, th) {
-		return refuseWith(NotFound, sentence.MessageNotFound(id)), err
+		return refuseWith(coded.NotFound, sentence.MessageNotFound(id)), err
 	}
 
 	old, err := t.threadMark(conv, user, th)
@@ -425,12 +426,12 @@ func (t *txn) eraseThreadMarks(c *conversation, user string) error {
 }
 
 // planThreadMark plans to apply a mark from another region, or from the database.
-func (p *itemPlan) planThreadMark(item *logpb.ReplicationItem) (*Refusal, error) {
+func (p *itemPlan) planThreadMark(item *logpb.ReplicationItem) (*coded.Error, error) {
 	user := item.GetReadMark().GetUser()
 	m := item.GetReadMark().GetThread()
 	conv, err := checkMark(&logpb.ReadMark{Conv: item.GetReadMark().GetConv(), User: user, Upto: m.GetUpto()})
 	if err = errors.Join(err, event.CheckOrigin(m.GetRoot().GetOrigin())); err != nil {
-		return refuse(BadRequest, "%v", err).Refusal, nil
+		return refuse(coded.BadRequest, "%v", err).Refusal, nil
 	}
 
 	switch _, known, err := p.head(conv); {

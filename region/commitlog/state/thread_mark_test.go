@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -79,9 +80,9 @@ func TestAuthorParticipantsAndMentionedUsersFollow(t *testing.T) {
 	aa.do(edit)
 	require.Equal(t, "a0:2/0 a1:1/0 a2:2/1 a3:2/0", aa.followers(room, root, all...))
 
-	require.Equal(t, NotFound, aa.try(markThread(room, "a4", root, new(true))))
-	require.Equal(t, NotFound, aa.try(markThread(room, "a0", event.ID{Origin: aa.origin, Seq: 99}, new(true))))
-	require.Equal(t, BadRequest, aa.try(hiddenReply(room, "a0", "no ref", event.ID{})))
+	require.Equal(t, coded.NotFound, aa.try(markThread(room, "a4", root, new(true))))
+	require.Equal(t, coded.NotFound, aa.try(markThread(room, "a0", event.ID{Origin: aa.origin, Seq: 99}, new(true))))
+	require.Equal(t, coded.BadRequest, aa.try(hiddenReply(room, "a0", "no ref", event.ID{})))
 	_, err := aa.Threads(&logpb.ThreadsQuery{Conv: room[:], User: "a4", Events: logpb.FromIDs([]event.ID{root})})
 	require.Equal(t, NotMember(room), err)
 
@@ -212,7 +213,7 @@ func TestRepliesOfEarlierVersionsShowInTheRoom(t *testing.T) {
 		require.False(t, e.InThread)
 	}
 	require.Zero(t, bb.threadKeys())
-	require.Equal(t, Unsupported, bb.try(markThread(room, "b0", root, new(true))))
+	require.Equal(t, coded.Unsupported, bb.try(markThread(room, "b0", root, new(true))))
 
 	bb.version = Version
 	bb.do(&logpb.Command{Upgrade: true})

@@ -7,6 +7,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -78,7 +79,7 @@ func (t *txn) mergeBookmarks(own, received *logpb.Bookmarks) (merged *logpb.Book
 // changeBookmarks returns the bookmarks after a change. settings already reflects the rest of that change.
 func (t *txn) changeBookmarks(
 	settings *logpb.NotificationSettings, x *logpb.NotificationChange,
-) (*logpb.Bookmarks, *Refusal) {
+) (*logpb.Bookmarks, *coded.Error) {
 	old := settings.GetBookmarks()
 	switch {
 	case t.version < versionBookmarks:
@@ -91,7 +92,7 @@ func (t *txn) changeBookmarks(
 
 	b := &logpb.Bookmark{Conv: x.GetConv(), Message: x.GetMessage()}
 	if (x.Saved != nil || b.GetMessage() != nil) && !isValidBookmark(b) {
-		return nil, refuse(BadRequest, "ref: want a message of conv").Refusal
+		return nil, refuse(coded.BadRequest, "ref: want a message of conv").Refusal
 	}
 
 	changed := &logpb.Bookmarks{Saved: slices.Clone(old.GetSaved()), UnreadFrom: UnreadFrom(settings)}
@@ -105,7 +106,7 @@ func (t *txn) changeBookmarks(
 	if x.GetSaved() {
 		changed.Saved = append(changed.Saved, b)
 		if len(changed.GetSaved()) > maxSaved {
-			return nil, refuseWith(Conflict, sentence.SavedLimit(maxSaved)).Refusal
+			return nil, refuseWith(coded.Conflict, sentence.SavedLimit(maxSaved)).Refusal
 		}
 	}
 

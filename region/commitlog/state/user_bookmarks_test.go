@@ -5,6 +5,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -133,7 +134,7 @@ func TestNumberOfSavedMessagesIsLimited(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	aa := rs.at("aa")
-	refusal := func(seq uint64) *Refusal {
+	refusal := func(seq uint64) *coded.Error {
 		change := bookmarked(seq, &logpb.NotificationChange{Saved: new(true)})
 		return aa.append(&logpb.Command{ChangeNotifications: change})[0].Refusal
 	}
@@ -141,6 +142,6 @@ func TestNumberOfSavedMessagesIsLimited(t *testing.T) {
 		require.Nil(t, refusal(seq+1))
 	}
 	require.Nil(t, refusal(1), "it is saved already")
-	require.Equal(t, Conflict, refusal(maxSaved+1).Code)
-	require.Equal(t, BadRequest, refusal(0).Code)
+	require.Equal(t, coded.Conflict, refusal(maxSaved+1).Code)
+	require.Equal(t, coded.BadRequest, refusal(0).Code)
 }

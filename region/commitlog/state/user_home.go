@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -12,7 +13,7 @@ import (
 // regions: it was created while some regions were unreachable.
 func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 	if err := cmp.Or(event.CheckUser(u.GetUser()), event.CheckRegion(u.GetHome())); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	known, err := t.UserHome(u.GetUser())
@@ -40,7 +41,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 
 	if t.version >= versionStandby && u.GetMoves() == 1 {
 		if err := checkUserHome(u); err != nil {
-			return refuse(BadRequest, "%v", err), nil
+			return refuse(coded.BadRequest, "%v", err), nil
 		}
 		return Result{Home: u.GetHome()}, errors.Join(t.applyUserHome(u), t.addUserName(u))
 	}
@@ -56,7 +57,7 @@ func (t *txn) registerUser(u *logpb.UserHome) (Result, error) {
 // they are registered with this region again.
 func (t *txn) setNewUsersHome(home string) (Result, error) {
 	if err := event.CheckRegion(home); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	if home == t.s.region {
 		home = ""
@@ -68,7 +69,7 @@ func (t *txn) setNewUsersHome(home string) (Result, error) {
 // takeOverUser makes this region the home of a user whose home region was removed.
 func (t *txn) takeOverUser(u *logpb.UserHome) (Result, error) {
 	if err := checkUserHome(u); err != nil || u.GetHome() != t.s.region {
-		return refuse(BadRequest, "take over: want a user with this region as home: %v", err), nil
+		return refuse(coded.BadRequest, "take over: want a user with this region as home: %v", err), nil
 	}
 	known, err := t.UserHome(u.GetUser())
 	if err == nil && isNewerHome(u, known) {

@@ -3,6 +3,7 @@ package state
 import (
 	"errors"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -17,7 +18,7 @@ func checkExemption(x *logpb.HomeExemption) error { return event.CheckUser(x.Get
 // setExemption exempts a user, or removes the exemption.
 func (t *txn) setExemption(x *logpb.HomeExemption) (Result, error) {
 	if err := checkExemption(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	old := &logpb.HomeExemption{}

@@ -3,6 +3,7 @@ package state
 import (
 	"cmp"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -95,7 +96,7 @@ func (t *txn) withHome(membership *logpb.Membership, u *logpb.UserHome) *logpb.M
 // follows its own record.
 func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 	if err := checkUserHome(u); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	old, err := t.UserHome(u.GetUser())
@@ -104,7 +105,7 @@ func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 	}
 	isRepeated := u.GetMoves() == old.GetMoves() && u.GetHome() == old.GetHome() && u.GetNextHome() == old.GetNextHome()
 	if t.isShardOf(u.GetUser()) && !isRepeated && (old.GetHome() != t.s.region || u.GetMoves() != old.GetMoves()+1) {
-		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q",
+		return refuse(coded.Conflict, "user: the home of %s has changed: home %q, next home %q",
 			u.GetUser(), old.GetHome(), old.GetNextHome()), nil
 	}
 
@@ -119,7 +120,8 @@ func (t *txn) moveUser(u *logpb.UserHome) (Result, error) {
 func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 	u := x.GetUserHome()
 	if err := checkUserHome(u); err != nil || u.GetHome() != t.s.region || u.GetNextHome() == "" {
-		return refuse(BadRequest, "prepare: want a user whose home is this region, and their next home: %v", err), nil
+		return refuse(coded.BadRequest, "prepare: want a user whose home is this region, and their next home: %v",
+			err), nil
 	}
 
 	known, err := t.UserHome(u.GetUser())
@@ -127,14 +129,14 @@ func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 		return Result{}, err
 	}
 	if isNewerHome(known, u) {
-		return refuse(Conflict, "user: the home of %s has changed: home %q, next home %q",
+		return refuse(coded.Conflict, "user: the home of %s has changed: home %q, next home %q",
 			u.GetUser(), known.GetHome(), known.GetNextHome()), nil
 	}
 
 	for _, b := range x.GetConvs() {
 		id, err := event.ConvFromBytes(b)
 		if err != nil {
-			return refuse(BadRequest, "conv: %v", err), nil
+			return refuse(coded.BadRequest, "conv: %v", err), nil
 		}
 		c, member, err := t.storedMemberOf(id, u.GetUser())
 		if err == nil && member != nil {
@@ -150,7 +152,7 @@ func (t *txn) prepareMove(x *logpb.PrepareMove) (Result, error) {
 // recordMove records in the user's shard that a move has begun or ended, so that an interrupted move is found.
 func (t *txn) recordMove(x *logpb.Moving) (Result, error) {
 	if err := event.CheckUser(x.GetUser()); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 	if x.GetOver() {
 		return Result{}, t.b.Delete(movingKey(x.GetUser()), nil)

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -136,7 +137,7 @@ func (t *txn) putProfile(x *logpb.Profile) (Result, error) {
 		return t.changeProfile(&logpb.ProfileChange{Profile: x})
 	}
 	if err := checkProfile(x); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	var old logpb.Profile

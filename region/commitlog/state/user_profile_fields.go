@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -80,7 +81,7 @@ func (r Reader) profile(user string) (*logpb.Profile, error) {
 func (t *txn) changeProfile(change *logpb.ProfileChange) (Result, error) {
 	x := change.GetProfile()
 	if err := cmp.Or(checkProfile(x), checkDetails(change)); err != nil {
-		return refuse(BadRequest, "%v", err), nil
+		return refuse(coded.BadRequest, "%v", err), nil
 	}
 
 	old, err := t.profile(x.GetUser())

@@ -7,6 +7,7 @@ import (
 
 	"google.golang.org/protobuf/proto"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -138,7 +139,7 @@ func HasExpired(x *logpb.Roamer, now, dayLength int64) bool {
 // expireRoaming removes expired data from the given users' roaming state.
 func (t *txn) expireRoaming(x *logpb.ExpireRoaming) (Result, error) {
 	if len(x.GetUsers()) > MaxSeen || x.GetDayLength() <= 0 {
-		return refuse(BadRequest, "expire roaming: want at most %d users, and the length of a day", MaxSeen), nil
+		return refuse(coded.BadRequest, "expire roaming: want at most %d users, and the length of a day", MaxSeen), nil
 	}
 
 	known, err := t.roamingOf(x.GetUsers())

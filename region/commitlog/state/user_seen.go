@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -20,7 +21,7 @@ func seenKey(user string) []byte { return append([]byte{tableSeen}, user...) }
 // not undo an erasure.
 func (t *txn) setSeen(x *logpb.Seen) (Result, error) {
 	if len(x.GetUsers()) > MaxSeen {
-		return refuse(BadRequest, "users: want at most %d", MaxSeen), nil
+		return refuse(coded.BadRequest, "users: want at most %d", MaxSeen), nil
 	}
 
 	isDeactivated, err := t.deactivatedAmong(x.GetUsers()...)

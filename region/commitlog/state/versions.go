@@ -342,6 +342,8 @@ const (
 	versionErrands = 11
 	// VersionBareDeletions is the first version that applies a deletion of which it gets only the target.
 	VersionBareDeletions = 11
+	// versionRefusalDetails is the first version whose stored outcomes have the text IDs of refusals.
+	versionRefusalDetails = 11
 	// versionForgottenHashes is the first version in which a deletion also removes the hashes of the content.
 	versionForgottenHashes = 11
 )

@@ -2,8 +2,8 @@ package invitations
 
 import (
 	"context"
-	"errors"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -61,7 +61,7 @@ func withdraw(ctx context.Context, sh shard.Shard, x *logpb.Invitation) error {
 		Invitation:  &logpb.Invitation{Conv: x.GetConv(), Secret: x.GetSecret()},
 		WithdrawnBy: x.GetBy(),
 	}})
-	if refusal := (*state.Refusal)(nil); errors.As(err, &refusal) && refusal.Code == state.NotFound {
+	if coded.CodeOf(err) == coded.NotFound {
 		return nil // it has moved, or its creator has left the room
 	}
 	return err

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/internal/zones"
@@ -72,7 +72,7 @@ func (in *Invitations) List(
 func (in *Invitations) Change(ctx context.Context, regionName string, x *logpb.InvitationChange) error {
 	conv, err := event.ConvFromBytes(x.GetInvitation().GetConv())
 	if err != nil {
-		return &state.Refusal{Code: state.BadRequest, Message: "invitation: " + err.Error()}
+		return coded.Errorf(coded.BadRequest, "invitation: %s", err)
 	}
 
 	id := invitationID{conv, x.GetInvitation().GetSecret()}
@@ -80,7 +80,7 @@ func (in *Invitations) Change(ctx context.Context, regionName string, x *logpb.I
 	case regionName == in.name:
 		return in.changeOwnInvitation(ctx, id, x)
 	case in.remote == nil || in.peers.IsRemoved(regionName):
-		err = &state.Refusal{Code: state.NotFound, Message: sentence.InviteInvalid}
+		err = coded.New(coded.NotFound, sentence.InviteInvalid)
 	default:
 		if _, err = in.remote.Invite(ctx, regionName, x, event.Conv{}); !errors.Is(err, shard.ErrUnavailable) {
 			return err
@@ -126,7 +126,7 @@ func (in *Invitations) changeOwnInvitation(ctx context.Context, id invitationID,
 		}
 	}
 	if isAbsent {
-		return &state.Refusal{Code: state.NotFound, Message: sentence.InviteInvalid}
+		return coded.New(coded.NotFound, sentence.InviteInvalid)
 	}
 
 	if x.GetJoins() != nil {
@@ -146,7 +146,7 @@ func (in *Invitations) changeOwnInvitation(ctx context.Context, id invitationID,
 	}
 
 	mayHaveMoved := id.secret != "" && (x.GetJoins() != nil || x.GetWithdrawnBy() != "")
-	if refusal := (*state.Refusal)(nil); !mayHaveMoved || !errors.As(err, &refusal) || refusal.Code != state.NotFound {
+	if refusal := (*coded.Error)(nil); !mayHaveMoved || !errors.As(err, &refusal) || refusal.Code != coded.NotFound {
 		return err
 	}
 	if isPassed, err := in.passInvitationChange(ctx, id, x); isPassed || err != nil {

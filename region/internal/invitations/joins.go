@@ -9,6 +9,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -151,7 +152,7 @@ func writeJoins(ctx context.Context, sh shard.Shard, id invitationID, batch []*p
 	}
 
 	result, err := sh.Execute(ctx, &logpb.Command{Joins: joins})
-	var refusal *state.Refusal
+	var refusal *coded.Error
 	if !errors.As(err, &refusal) || len(batch) == 1 {
 		for _, j := range batch {
 			j.result <- err

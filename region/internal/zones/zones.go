@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/parley-chat/parley/internal/text/sentence"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -88,14 +89,14 @@ func MayStore(region string, holdings []string, zone *logpb.Zone) bool {
 		(zone.Allows(region) && slices.Contains(holdings, zone.GetName()) && !slices.ContainsFunc(holdings, isOutside))
 }
 
-// NewZone returns the zone for a new room. If this region does not hold it, the error is a Refusal.
+// NewZone returns the zone for a new room. If this region does not hold it, the error is a refusal.
 func (z *Zones) NewZone(name string) (*logpb.Zone, error) {
 	z.mu.Lock()
 	defer z.mu.Unlock()
 
 	regions := z.held[name]
 	if len(regions) == 0 {
-		return nil, &state.Refusal{Code: state.Forbidden, Message: sentence.ZoneCannotCreate(name, z.name)}
+		return nil, coded.New(coded.Forbidden, sentence.ZoneCannotCreate(name, z.name))
 	}
 	return &logpb.Zone{Name: name, Regions: regions}, nil
 }

@@ -9,6 +9,7 @@
 package linkpb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
 	querypb "github.com/parley-chat/parley/region/querypb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
@@ -226,6 +227,7 @@ type InviteReply struct {
 	Invitations   []*logpb.Invitation    `protobuf:"bytes,1,rep,name=invitations,proto3" json:"invitations,omitempty"`
 	Code          string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
 	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Detail        *codedpb.Detail        `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -281,10 +283,18 @@ func (x *InviteReply) GetMessage() string {
 	return ""
 }
 
+func (x *InviteReply) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
+}
+
 type ChangeRoomReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Code          string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
 	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
+	Detail        *codedpb.Detail        `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -331,6 +341,13 @@ func (x *ChangeRoomReply) GetMessage() string {
 		return x.Message
 	}
 	return ""
+}
+
+func (x *ChangeRoomReply) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
 }
 
 type ReadRequest struct {
@@ -2463,7 +2480,7 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\x1a\x1dregion/querypb/replicas.proto\"\x80\x01\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\x1a\x1dregion/querypb/replicas.proto\"\x80\x01\n" +
 	"\x0eConfirmRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2477,14 +2494,16 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04lost\x18\x04 \x01(\tR\x04lost\"\\\n" +
 	"\rInviteRequest\x127\n" +
 	"\x06change\x18\x01 \x01(\v2\x1f.parley.log.v1.InvitationChangeR\x06change\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\fR\x04conv\"x\n" +
+	"\x04conv\x18\x02 \x01(\fR\x04conv\"\xa9\x01\n" +
 	"\vInviteReply\x12;\n" +
 	"\vinvitations\x18\x01 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\"?\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x12/\n" +
+	"\x06detail\x18\x04 \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\"p\n" +
 	"\x0fChangeRoomReply\x12\x12\n" +
 	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\"\xfe\x01\n" +
+	"\amessage\x18\x02 \x01(\tR\amessage\x12/\n" +
+	"\x06detail\x18\x03 \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\"\xfe\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2757,117 +2776,120 @@ var file_region_link_linkpb_link_proto_goTypes = []any{
 	(*EntryPoint)(nil),                 // 31: parley.link.v1.EntryPoint
 	(*logpb.InvitationChange)(nil),     // 32: parley.log.v1.InvitationChange
 	(*logpb.Invitation)(nil),           // 33: parley.log.v1.Invitation
-	(*logpb.PositionCheck)(nil),        // 34: parley.log.v1.PositionCheck
-	(*logpb.ReplicationItem)(nil),      // 35: parley.log.v1.ReplicationItem
-	(*logpb.UserHome)(nil),             // 36: parley.log.v1.UserHome
-	(*logpb.Pos)(nil),                  // 37: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 38: parley.log.v1.Failover
-	(*logpb.Login)(nil),                // 39: parley.log.v1.Login
-	(*logpb.Event)(nil),                // 40: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 41: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 42: parley.log.v1.Changes
-	(*logpb.BindingsQuery)(nil),        // 43: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 44: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 45: parley.log.v1.SignUpRequest
-	(*querypb.ReplicasRequest)(nil),    // 46: parley.query.v1.ReplicasRequest
-	(*logpb.RoomsQuery)(nil),           // 47: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 48: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 49: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 50: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 51: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 52: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 53: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 54: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 55: parley.log.v1.ConversationSnapshot
-	(*querypb.ReplicasReply)(nil),      // 56: parley.query.v1.ReplicasReply
-	(*logpb.ListedRooms)(nil),          // 57: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 58: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 59: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 60: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 61: parley.query.v1.RecipientReply
+	(*codedpb.Detail)(nil),             // 34: parley.coded.v1.Detail
+	(*logpb.PositionCheck)(nil),        // 35: parley.log.v1.PositionCheck
+	(*logpb.ReplicationItem)(nil),      // 36: parley.log.v1.ReplicationItem
+	(*logpb.UserHome)(nil),             // 37: parley.log.v1.UserHome
+	(*logpb.Pos)(nil),                  // 38: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 39: parley.log.v1.Failover
+	(*logpb.Login)(nil),                // 40: parley.log.v1.Login
+	(*logpb.Event)(nil),                // 41: parley.log.v1.Event
+	(*logpb.ThreadView)(nil),           // 42: parley.log.v1.ThreadView
+	(*logpb.Changes)(nil),              // 43: parley.log.v1.Changes
+	(*logpb.BindingsQuery)(nil),        // 44: parley.log.v1.BindingsQuery
+	(*logpb.LoginRequest)(nil),         // 45: parley.log.v1.LoginRequest
+	(*logpb.SignUpRequest)(nil),        // 46: parley.log.v1.SignUpRequest
+	(*querypb.ReplicasRequest)(nil),    // 47: parley.query.v1.ReplicasRequest
+	(*logpb.RoomsQuery)(nil),           // 48: parley.log.v1.RoomsQuery
+	(*logpb.Command)(nil),              // 49: parley.log.v1.Command
+	(*querypb.RemovalRequest)(nil),     // 50: parley.query.v1.RemovalRequest
+	(*querypb.SearchQuery)(nil),        // 51: parley.query.v1.SearchQuery
+	(*querypb.RecipientRequest)(nil),   // 52: parley.query.v1.RecipientRequest
+	(*logpb.Bindings)(nil),             // 53: parley.log.v1.Bindings
+	(*logpb.LoginReply)(nil),           // 54: parley.log.v1.LoginReply
+	(*logpb.SignUpReply)(nil),          // 55: parley.log.v1.SignUpReply
+	(*logpb.ConversationSnapshot)(nil), // 56: parley.log.v1.ConversationSnapshot
+	(*querypb.ReplicasReply)(nil),      // 57: parley.query.v1.ReplicasReply
+	(*logpb.ListedRooms)(nil),          // 58: parley.log.v1.ListedRooms
+	(*logpb.LinkPosition)(nil),         // 59: parley.log.v1.LinkPosition
+	(*querypb.RemovalReply)(nil),       // 60: parley.query.v1.RemovalReply
+	(*querypb.Found)(nil),              // 61: parley.query.v1.Found
+	(*querypb.RecipientReply)(nil),     // 62: parley.query.v1.RecipientReply
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
 	32, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
 	33, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	34, // 2: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
-	35, // 3: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
-	7,  // 4: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	36, // 5: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
-	35, // 6: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	37, // 7: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
-	7,  // 8: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	38, // 9: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	15, // 10: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	14, // 11: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
-	39, // 12: parley.link.v1.PeopleReply.people:type_name -> parley.log.v1.Login
-	37, // 13: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	37, // 14: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	37, // 15: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	37, // 16: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	37, // 17: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	37, // 18: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	40, // 19: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	41, // 20: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	42, // 21: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	36, // 22: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	29, // 23: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	37, // 24: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	31, // 25: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 26: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 27: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 28: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 29: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	18, // 30: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	43, // 31: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	44, // 32: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	16, // 33: parley.link.v1.Region.ListPeople:input_type -> parley.link.v1.PeopleRequest
-	45, // 34: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	20, // 35: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	22, // 36: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	27, // 37: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	46, // 38: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
-	23, // 39: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	25, // 40: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 41: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	47, // 42: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	48, // 43: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 44: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 45: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	49, // 46: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	33, // 47: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	50, // 48: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	51, // 49: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	30, // 50: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 51: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 52: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 53: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 54: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	19, // 55: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	52, // 56: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	53, // 57: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	17, // 58: parley.link.v1.Region.ListPeople:output_type -> parley.link.v1.PeopleReply
-	54, // 59: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	21, // 60: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	55, // 61: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	28, // 62: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	56, // 63: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
-	24, // 64: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	26, // 65: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 66: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	57, // 67: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 68: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	58, // 69: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	58, // 70: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	59, // 71: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 72: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	60, // 73: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	61, // 74: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	30, // 75: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	51, // [51:76] is the sub-list for method output_type
-	26, // [26:51] is the sub-list for method input_type
-	26, // [26:26] is the sub-list for extension type_name
-	26, // [26:26] is the sub-list for extension extendee
-	0,  // [0:26] is the sub-list for field type_name
+	34, // 2: parley.link.v1.InviteReply.detail:type_name -> parley.coded.v1.Detail
+	34, // 3: parley.link.v1.ChangeRoomReply.detail:type_name -> parley.coded.v1.Detail
+	35, // 4: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
+	36, // 5: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	7,  // 6: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
+	37, // 7: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
+	36, // 8: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	38, // 9: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	7,  // 10: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	39, // 11: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	15, // 12: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	14, // 13: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
+	40, // 14: parley.link.v1.PeopleReply.people:type_name -> parley.log.v1.Login
+	38, // 15: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
+	38, // 16: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
+	38, // 17: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
+	38, // 18: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
+	38, // 19: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
+	38, // 20: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
+	41, // 21: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
+	42, // 22: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
+	43, // 23: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
+	37, // 24: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
+	29, // 25: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
+	38, // 26: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
+	31, // 27: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	5,  // 28: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	8,  // 29: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	10, // 30: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	12, // 31: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	18, // 32: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
+	44, // 33: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
+	45, // 34: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
+	16, // 35: parley.link.v1.Region.ListPeople:input_type -> parley.link.v1.PeopleRequest
+	46, // 36: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
+	20, // 37: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
+	22, // 38: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	27, // 39: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
+	47, // 40: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
+	23, // 41: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
+	25, // 42: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
+	2,  // 43: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
+	48, // 44: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
+	49, // 45: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
+	0,  // 46: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
+	1,  // 47: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	50, // 48: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
+	33, // 49: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
+	51, // 50: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
+	52, // 51: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
+	30, // 52: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	6,  // 53: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	9,  // 54: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	11, // 55: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	13, // 56: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	19, // 57: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
+	53, // 58: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
+	54, // 59: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
+	17, // 60: parley.link.v1.Region.ListPeople:output_type -> parley.link.v1.PeopleReply
+	55, // 61: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
+	21, // 62: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
+	56, // 63: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	28, // 64: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
+	57, // 65: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
+	24, // 66: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
+	26, // 67: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
+	3,  // 68: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
+	58, // 69: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
+	4,  // 70: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
+	59, // 71: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
+	59, // 72: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	60, // 73: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
+	3,  // 74: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
+	61, // 75: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
+	62, // 76: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
+	30, // 77: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	53, // [53:78] is the sub-list for method output_type
+	28, // [28:53] is the sub-list for method input_type
+	28, // [28:28] is the sub-list for extension type_name
+	28, // [28:28] is the sub-list for extension extendee
+	0,  // [0:28] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }

@@ -11,6 +11,7 @@
 package adminpb
 
 import (
+	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -90,6 +91,7 @@ type CallReply struct {
 	Json          []byte                 `protobuf:"bytes,1,opt,name=json,proto3" json:"json,omitempty"`
 	Code          string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"` // of an error, as in the client protocol
 	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
+	Detail        *codedpb.Detail        `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -145,19 +147,27 @@ func (x *CallReply) GetMessage() string {
 	return ""
 }
 
+func (x *CallReply) GetDetail() *codedpb.Detail {
+	if x != nil {
+		return x.Detail
+	}
+	return nil
+}
+
 var File_internal_server_regioncall_adminpb_admin_proto protoreflect.FileDescriptor
 
 const file_internal_server_regioncall_adminpb_admin_proto_rawDesc = "" +
 	"\n" +
-	".internal/server/regioncall/adminpb/admin.proto\x12\x0fparley.admin.v1\"M\n" +
+	".internal/server/regioncall/adminpb/admin.proto\x12\x0fparley.admin.v1\x1a(internal/util/coded/codedpb/detail.proto\"M\n" +
 	"\vCallRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
-	"\x04json\x18\x03 \x01(\fR\x04json\"M\n" +
+	"\x04json\x18\x03 \x01(\fR\x04json\"~\n" +
 	"\tCallReply\x12\x12\n" +
 	"\x04json\x18\x01 \x01(\fR\x04json\x12\x12\n" +
 	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage2I\n" +
+	"\amessage\x18\x03 \x01(\tR\amessage\x12/\n" +
+	"\x06detail\x18\x04 \x01(\v2\x17.parley.coded.v1.DetailR\x06detail2I\n" +
 	"\x05Admin\x12@\n" +
 	"\x04Call\x12\x1c.parley.admin.v1.CallRequest\x1a\x1a.parley.admin.v1.CallReply2\xd6\x01\n" +
 	"\x04Node\x12C\n" +
@@ -179,23 +189,25 @@ func file_internal_server_regioncall_adminpb_admin_proto_rawDescGZIP() []byte {
 
 var file_internal_server_regioncall_adminpb_admin_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
 var file_internal_server_regioncall_adminpb_admin_proto_goTypes = []any{
-	(*CallRequest)(nil), // 0: parley.admin.v1.CallRequest
-	(*CallReply)(nil),   // 1: parley.admin.v1.CallReply
+	(*CallRequest)(nil),    // 0: parley.admin.v1.CallRequest
+	(*CallReply)(nil),      // 1: parley.admin.v1.CallReply
+	(*codedpb.Detail)(nil), // 2: parley.coded.v1.Detail
 }
 var file_internal_server_regioncall_adminpb_admin_proto_depIdxs = []int32{
-	0, // 0: parley.admin.v1.Admin.Call:input_type -> parley.admin.v1.CallRequest
-	0, // 1: parley.admin.v1.Node.Capture:input_type -> parley.admin.v1.CallRequest
-	0, // 2: parley.admin.v1.Node.Describe:input_type -> parley.admin.v1.CallRequest
-	0, // 3: parley.admin.v1.Node.Restart:input_type -> parley.admin.v1.CallRequest
-	1, // 4: parley.admin.v1.Admin.Call:output_type -> parley.admin.v1.CallReply
-	1, // 5: parley.admin.v1.Node.Capture:output_type -> parley.admin.v1.CallReply
-	1, // 6: parley.admin.v1.Node.Describe:output_type -> parley.admin.v1.CallReply
-	1, // 7: parley.admin.v1.Node.Restart:output_type -> parley.admin.v1.CallReply
-	4, // [4:8] is the sub-list for method output_type
-	0, // [0:4] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	2, // 0: parley.admin.v1.CallReply.detail:type_name -> parley.coded.v1.Detail
+	0, // 1: parley.admin.v1.Admin.Call:input_type -> parley.admin.v1.CallRequest
+	0, // 2: parley.admin.v1.Node.Capture:input_type -> parley.admin.v1.CallRequest
+	0, // 3: parley.admin.v1.Node.Describe:input_type -> parley.admin.v1.CallRequest
+	0, // 4: parley.admin.v1.Node.Restart:input_type -> parley.admin.v1.CallRequest
+	1, // 5: parley.admin.v1.Admin.Call:output_type -> parley.admin.v1.CallReply
+	1, // 6: parley.admin.v1.Node.Capture:output_type -> parley.admin.v1.CallReply
+	1, // 7: parley.admin.v1.Node.Describe:output_type -> parley.admin.v1.CallReply
+	1, // 8: parley.admin.v1.Node.Restart:output_type -> parley.admin.v1.CallReply
+	5, // [5:9] is the sub-list for method output_type
+	1, // [1:5] is the sub-list for method input_type
+	1, // [1:1] is the sub-list for extension type_name
+	1, // [1:1] is the sub-list for extension extendee
+	0, // [0:1] is the sub-list for field type_name
 }
 
 func init() { file_internal_server_regioncall_adminpb_admin_proto_init() }

@@ -1,0 +1,2 @@
+// Package codedpb has the protobuf message of a coded.Error.
+package codedpb
