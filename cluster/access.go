@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // Access decides which calls another node may make on the peer port, based on its certificate:
@@ -68,7 +69,7 @@ func (a Access) Check(from transport.Identity, method string, first any) error {
 		return nil
 	}
 
-	region, node := claimedSender(first)
+	region, node := claimedSender(method, first)
 	if region == a.Region ||
 		slices.ContainsFunc(regionOnly, func(prefix string) bool { return strings.HasPrefix(method, prefix) }) {
 		if err := from.Check(a.Region, ""); err != nil {
@@ -110,14 +111,8 @@ func (a Access) refuse(code codes.Code, method string, err error) error {
 	return status.Errorf(code, "region %s: %v", a.Region, err)
 }
 
-// adminCall matches the admin service's request type, whose package is in a higher layer and can't be imported.
-type adminCall interface {
-	GetRegion() string
-	GetJson() []byte
-}
-
-// claimedSender returns the region and the node that a message names as its sender, or "".
-func claimedSender(m any) (region, node string) {
+// claimedSender returns the region and the node that the first message of a call names as its sender, or "".
+func claimedSender(method string, m any) (region, node string) {
 	switch m := m.(type) {
 	case *clusterpb.AdmitRequest:
 		return "", m.GetNode()
@@ -139,14 +134,10 @@ func claimedSender(m any) (region, node string) {
 		return m.GetRegion(), ""
 	case *linkpb.TunnelRequest:
 		return m.GetRegion(), ""
-	case *linkpb.PageRequest:
-		return m.GetRegion(), ""
 	case *linkpb.IntroduceRequest:
-		return m.GetRegion(), ""
-	case adminCall:
 		return m.GetRegion(), ""
 	case *linkpb.RelayedFrames:
 		return m.GetEntryPoint().GetRegion(), m.GetEntryPoint().GetNode()
 	}
-	return "", ""
+	return regioncall.Sender(method, m), ""
 }

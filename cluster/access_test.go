@@ -21,6 +21,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // startGuardedPort has the peer port of node us-east-1, which knows us-east-2 by gossip. Calls that pass the check
@@ -40,7 +41,8 @@ func guard(t *testing.T) *startGuardedPort {
 	require.NoError(t, err)
 	logger := slog.New(slog.DiscardHandler)
 	access := Access{Region: "us-east", Members: gossip.NewSolo(gossip.Node{Name: "us-east-2"}), Logger: logger}
-	server := rpc.NewServer(access.Check)
+	calls, server := regioncall.NewServer(access.Check)
+	calls.Complete()
 	clusterpb.RegisterNodeServer(server, nodeServer{})
 	linkpb.RegisterRegionServer(server, linkpb.UnimplementedRegionServer{})
 	linkpb.RegisterDetourServer(server, detourServer{})
@@ -139,6 +141,8 @@ func TestPeersAreServedByTheirCertificates(t *testing.T) {
 				check(want, err)
 				_, err = linkpb.NewRegionClient(conn).Greet(t.Context(), &linkpb.GreetRequest{Region: region})
 				check(want, err)
+				envelope := &querypb.CallRequest{Region: region}
+				check(want, conn.Invoke(t.Context(), "/parley.admin.v1.Admin/Call", envelope, &querypb.CallReply{}))
 				tunnel, err := linkpb.NewDetourClient(conn).Tunnel(t.Context())
 				require.NoError(t, err)
 				require.NoError(t, tunnel.Send(&linkpb.TunnelRequest{Region: region, To: "ap-south"}))

@@ -40,8 +40,8 @@ var readersForPeople = []string{
 	"region/history/restoring.go",
 	"region/history/search.go",
 	"region/history/stand_ins.go",
-	"region/link/search.go", // for a person in another region
-	"region/link/pages.go",  // likewise
+	"region/history/search_call.go", // for a person in another region
+	"region/history/page_call.go",   // likewise
 }
 
 // A backfill, move, export, erasure or recovery could take a degraded result for all that there is.

@@ -29,7 +29,7 @@ var layers = [][]string{
 		"region/notify", "region/purge", "region/retention", "region/search", "region/store",
 	},
 	{"region"},
-	{"region/feature", "region/job", "region/shard", "region/querypb"},
+	{"region/feature", "region/job", "region/problem", "region/querypb", "region/regioncall", "region/shard"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "internal/slo", "internal/transport", "internal/util/s3", "region/keyring"},
 	{"region/commitlog/logpb", "region/storage"},

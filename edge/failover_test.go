@@ -6,18 +6,21 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/edge/auth"
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // silentRegion is the view of a region that is lost, and that ap-south serves as its standby from a time on.
 type silentRegion struct {
-	region.OtherRegions
+	peers.Links
 
 	servedFrom time.Time
 }
@@ -31,15 +34,15 @@ func (r silentRegion) Info(name string) peers.Info {
 	return peers.Info{IsKnown: true, Standby: "ap-south", SilentSince: r.servedFrom.Add(-10 * time.Second)}
 }
 
-func (silentRegion) Home(_ context.Context, _ string, lost map[string]string) (string, error) {
-	if lost["eu-west"] == "" {
-		return "", shard.ErrUnavailable
-	}
-	return "", nil
-}
+func (silentRegion) IsAway(string) bool { return false }
 
-func (silentRegion) AssignHome(context.Context, string, string, string, map[string]string) (string, error) {
-	return "", nil
+func (silentRegion) Conn(name string) (grpc.ClientConnInterface, error) {
+	if name == "eu-west" {
+		return nil, shard.ErrUnavailable
+	}
+	return regiontest.Answer(func(context.Context, *querypb.HomeRequest) (*querypb.HomeReply, error) {
+		return &querypb.HomeReply{}, nil
+	})
 }
 
 // A client whose sign-in needs a lost region is not refused, but waits until the standby of that region has taken over.

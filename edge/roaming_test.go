@@ -12,15 +12,16 @@ import (
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/transport"
-	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/link"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // port makes the node accessible to other regions, and returns its address.
 func (n *node) port() string {
 	n.t.Helper()
-	server := rpc.NewServer()
+	calls, server := regioncall.NewServer()
+	n.server.region.ServeCalls(calls)
 	link.Register(server).Open(n.server.region, n.server)
 	port, err := transport.TCP().Listen(n.t.Context(), "127.0.0.1:0")
 	require.NoError(n.t, err)
@@ -131,7 +132,8 @@ func TestRoamingClientLeavesAHomeNodeThatHangs(t *testing.T) {
 	second := start(t, func(c *Config) { c.Region, c.Node = first.server.region, "us-east-2" })
 	first.connect("ann")
 	var hangs atomic.Bool
-	server := rpc.NewServer()
+	calls, server := regioncall.NewServer()
+	first.server.region.ServeCalls(calls)
 	link.Register(server).Open(first.server.region, first.server)
 	port, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/region"
@@ -106,14 +107,12 @@ func TestRoomIsReadOnlyWhileItsRegionDoesNotHoldTheZone(t *testing.T) {
 }
 
 // lostHome is the region eu-west, which is lost.
-type lostHome struct{ region.OtherRegions }
+type lostHome struct{ peers.Links }
 
 func (lostHome) Names() []string        { return []string{"eu-west"} }
 func (lostHome) Info(string) peers.Info { return peers.Info{} }
 
-func (lostHome) Invite(context.Context, string, *logpb.InvitationChange, event.Conv) ([]*logpb.Invitation, error) {
-	return nil, shard.ErrUnavailable
-}
+func (lostHome) Conn(string) (grpc.ClientConnInterface, error) { return nil, shard.ErrUnavailable }
 
 // Clients keep the room and their unsent messages, as they would not after not_found.
 func TestPinnedRoomIsUnavailableOnAStandbyOutsideItsZone(t *testing.T) {

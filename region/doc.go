@@ -2,8 +2,8 @@
 // A Region holds one of each part, and has no logic of its own but the Compactor, which removes rows from the log, and
 // the check that takes a region out of service after a rollback (rollback.go).
 //
-// The parts do not import this package. Each takes the parts that it needs, and declares the requests that it sends to
-// other regions in an interface of its own. The doc.go of each states its guarantees.
+// The parts do not import this package. Each takes the parts that it needs, and declares its calls to other regions
+// with package regioncall. The doc.go of each states its guarantees.
 //
 // # Packages
 //
@@ -45,6 +45,8 @@
 //
 // What they share:
 //
+//	regioncall                    calls to other regions
+//	problem                       the errors of admin commands
 //	job                           runs periodic jobs
 //	keyring                       keys for encryption at rest, and their rotation
 //	storage                       the zones of storage
@@ -74,7 +76,7 @@
 // # Left to others
 //
 // Package commitlog orders and stores events. Package link replicates other regions' events, and implements
-// OtherRegions.
+// peers.Links.
 //
 // # Ownership
 //

@@ -12,11 +12,12 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // unknownRegions stands in for other regions that are never asked.
-type unknownRegions struct{ OtherRegions }
+type unknownRegions struct{ peers.Links }
 
 func TestBackgroundWorkThatKeepsFailingWarnsOnce(t *testing.T) {
 	r := New("aa", []shard.Shard{{Client: regiontest.Leaderless{}}}, unknownRegions{})

@@ -13,26 +13,13 @@ import (
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/removal"
 	"github.com/parley-chat/parley/region/replicas"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
-
-// OtherRegions sends requests to the other regions. Each part of a Region gets only the requests that it needs. If a
-// region is unreachable, the error wraps shard.ErrUnavailable.
-type OtherRegions interface {
-	peers.Links
-	homes.Remote
-	history.Remote
-	accounts.Remote
-	invitations.Remote
-	rooms.Remote
-	removal.Remote
-	replicas.Remote
-	signup.Remote
-}
 
 // Region is the region to which this node belongs: the shards of its commit log, and the parts that work on them.
 type Region struct {
@@ -69,9 +56,9 @@ type Region struct {
 	setRolledBack context.CancelCauseFunc
 }
 
-// New returns the region with a name and the shards of its commit log. others may be nil for a region that never has
-// links. Call Failovers.Watch and Run to start its background work.
-func New(name string, clients []shard.Shard, others OtherRegions) *Region {
+// New returns the region with a name and the shards of its commit log. links may be nil for a region that never has
+// any. Call Failovers.Watch and Run to start its background work.
+func New(name string, clients []shard.Shard, links peers.Links) *Region {
 	shards := make(shard.Set, len(clients))
 	breakers := make([]shard.Breaker, len(clients))
 	for i, c := range clients {
@@ -82,24 +69,24 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 	r := &Region{name: name, shards: shards, breakers: breakers}
 	r.intact, r.setRolledBack = context.WithCancelCause(context.Background())
 
-	r.Peers = peers.New(name, shards, others)
+	r.Peers = peers.New(name, shards, links)
 	r.Zones = zones.New(name, shards, r.Peers)
-	r.History = history.New(name, shards, r.Peers, r.Zones, others)
+	r.History = history.New(name, shards, r.Peers, r.Zones)
 	r.Replicas = replicas.New(replicas.Config{
-		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, History: r.History, Remote: others,
+		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, History: r.History,
 	})
-	r.Invitations = invitations.New(name, shards, r.Peers, r.Zones, others)
+	r.Invitations = invitations.New(name, shards, r.Peers, r.Zones)
 	r.Rooms = rooms.New(rooms.Config{
-		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, Invitations: r.Invitations, Remote: others,
+		Region: name, Shards: shards, Peers: r.Peers, Zones: r.Zones, Invitations: r.Invitations,
 	})
 
-	r.SignUp = signup.New(name, shards, r.Peers, others)
-	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, r.SignUp, others)
+	r.SignUp = signup.New(name, shards, r.Peers)
+	r.Accounts, r.Bindings, r.Directory, r.Eraser = accounts.New(name, shards, r.Peers, r.History, r.SignUp)
 	r.Homes, r.Moves, r.Standby, r.Failovers = homes.New(
-		name, shards, r.Peers, r.Zones, r.History, r.Invitations, r.SignUp, others)
+		name, shards, r.Peers, r.Zones, r.History, r.Invitations, r.SignUp)
 	r.People = accounts.NewPeople(name, r.Accounts, r.Peers)
-	r.Recipients = accounts.NewRecipients(name, r.Accounts, r.Homes, others)
-	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, r.SignUp, others)
+	r.Recipients = accounts.NewRecipients(r.Accounts, r.Homes)
+	r.Logins = accounts.NewLogins(name, r.Accounts, r.Peers, r.Homes, r.SignUp)
 
 	r.Remover = removal.New(removal.Config{
 		Region:      name,
@@ -111,10 +98,15 @@ func New(name string, clients []shard.Shard, others OtherRegions) *Region {
 		Standby:     r.Standby,
 		History:     r.History,
 		Invitations: r.Invitations,
-		Remote:      others,
 	})
 	r.Compactor = &Compactor{shards: shards, peers: r.Peers}
 	return r
+}
+
+// ServeCalls lets the other regions call the parts of this one.
+func (r *Region) ServeCalls(s *regioncall.Server) {
+	s.Serve(r.History, r.Replicas, r.Invitations, r.Rooms, r.SignUp, r.Bindings, r.Eraser, r.Homes, r.Moves,
+		r.Recipients, r.Logins, r.Remover)
 }
 
 // Name returns the region's name.

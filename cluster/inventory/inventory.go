@@ -5,13 +5,9 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sync/semaphore"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/inventory/internal/inventorypb"
 	"github.com/parley-chat/parley/cluster/report"
@@ -19,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/storage"
 	"github.com/parley-chat/parley/region/store"
 )
@@ -30,15 +27,9 @@ const (
 	maxRequests = 2
 )
 
-// OtherRegions connects to the other regions.
-type OtherRegions interface {
-	Conn(region string) (grpc.ClientConnInterface, error)
-}
-
 // Sources are the parts of a node that an Inventory reads.
 type Sources struct {
 	Region   *region.Region
-	Others   OtherRegions
 	Database *store.Store // nil without a database
 	Files    *files.Files // nil without file storage
 	// Status returns the region's nodes.
@@ -51,21 +42,23 @@ type Sources struct {
 
 // Inventory reports where this region stores a subject's data, and collects the same from the other regions.
 type Inventory struct {
-	inventorypb.UnimplementedInventoryServer
+	regioncall.Caller
 
-	sources  atomic.Pointer[Sources] // nil before SetSources
+	sources  Sources
 	requests *semaphore.Weighted
 }
 
-// Register adds an Inventory to a node's server.
-func Register(s grpc.ServiceRegistrar) *Inventory {
-	x := &Inventory{requests: semaphore.NewWeighted(maxRequests)}
-	inventorypb.RegisterInventoryServer(s, x)
-	return x
+// New returns the Inventory of a node.
+func New(s Sources) *Inventory {
+	return &Inventory{Caller: s.Region.Peers.Caller(), sources: s, requests: semaphore.NewWeighted(maxRequests)}
 }
 
-// SetSources must be called before Collect. Until then, the node answers that it is starting.
-func (x *Inventory) SetSources(s Sources) { x.sources.Store(&s) }
+var (
+	policy = regioncall.Policy{Timeout: requestTimeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails}
+
+	findCall      = regioncall.Declare("/parley.inventory.v1.Inventory/Find", (*Inventory).find, policy)
+	findFilesCall = regioncall.Declare("/parley.inventory.v1.Inventory/FindFiles", (*Inventory).findFiles, policy)
+)
 
 // Subject is a user or a room.
 type Subject struct {
@@ -111,7 +104,7 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	}
 
 	result := Result{Places: []Place{}}
-	answers := x.find(ctx, q)
+	answers := findCall.Everywhere(ctx, x, q)
 	result.add(answers)
 
 	var answered, ids []string
@@ -127,15 +120,11 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	if len(ids) > maxFiles {
 		ids = ids[:maxFiles]
 		why := fmt.Sprintf("only %d of the files were checked", maxFiles)
-		result.Problems = append(result.Problems, Problem{x.sources.Load().Region.Name(), why})
+		result.Problems = append(result.Problems, Problem{x.sources.Region.Name(), why})
 	}
 
 	if q := (&inventorypb.FindFilesRequest{Ids: ids}); len(ids) > 0 {
-		result.add(x.ask(ctx, answered,
-			func(ctx context.Context) (*inventorypb.Found, error) { return x.FindFiles(ctx, q) },
-			func(ctx context.Context, c inventorypb.InventoryClient) (*inventorypb.Found, error) {
-				return c.FindFiles(ctx, q)
-			}))
+		result.add(findFilesCall.InEach(ctx, x, answered, q))
 	}
 
 	slices.SortFunc(result.Places, func(a, b Place) int {
@@ -144,36 +133,6 @@ func (x *Inventory) Collect(ctx context.Context, subject Subject) Result {
 	})
 	slices.SortStableFunc(result.Problems, func(a, b Problem) int { return cmp.Compare(a.Region, b.Region) })
 	return result
-}
-
-// find sends a FindRequest to all regions.
-func (x *Inventory) find(ctx context.Context, q *inventorypb.FindRequest) []answer {
-	here := x.sources.Load().Region
-	return x.ask(ctx, append(here.Peers.All(), here.Name()),
-		func(ctx context.Context) (*inventorypb.Found, error) { return x.Find(ctx, q) },
-		func(ctx context.Context, c inventorypb.InventoryClient) (*inventorypb.Found, error) {
-			return c.Find(ctx, q)
-		})
-}
-
-// ask sends a request to regions in parallel.
-func (x *Inventory) ask(
-	ctx context.Context, regions []string,
-	local func(context.Context) (*inventorypb.Found, error),
-	remote func(context.Context, inventorypb.InventoryClient) (*inventorypb.Found, error),
-) []answer {
-	s := x.sources.Load()
-	ask := func(ctx context.Context, name string) (*inventorypb.Found, error) {
-		if name == s.Region.Name() {
-			return local(ctx)
-		}
-		conn, err := s.Others.Conn(name)
-		if err != nil {
-			return nil, err
-		}
-		return remote(ctx, inventorypb.NewInventoryClient(conn))
-	}
-	return fanout.Each(ctx, requestTimeout, regions, ask)
 }
 
 // add adds the regions' answers to one request.
@@ -223,17 +182,13 @@ func problemsOf(answers []answer) (problems []Problem) {
 }
 
 func noAnswerReason(err error) string {
-	return "no response: " + status.Convert(err).Message()
+	return "no response: " + err.Error()
 }
 
 // begin waits for a free request slot. If it succeeds, the caller must call end.
 func (x *Inventory) begin(ctx context.Context) (s *Sources, end func(), err error) {
-	s = x.sources.Load()
-	if s == nil {
-		return nil, nil, status.Error(codes.Unavailable, "starting")
-	}
 	if err := x.requests.Acquire(ctx, 1); err != nil {
-		return nil, nil, status.FromContextError(err).Err()
+		return nil, nil, err
 	}
-	return s, func() { x.requests.Release(1) }, nil
+	return &x.sources, func() { x.requests.Release(1) }, nil
 }

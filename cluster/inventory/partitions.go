@@ -40,7 +40,7 @@ type Partition struct {
 
 // CollectPartitions asks all regions about their databases.
 func (x *Inventory) CollectPartitions(ctx context.Context, user string) Partitions {
-	answers := x.find(ctx, &inventorypb.FindRequest{User: user, OnlyDatabase: true})
+	answers := findCall.Everywhere(ctx, x, &inventorypb.FindRequest{User: user, OnlyDatabase: true})
 	result := Partitions{Partitions: []Partition{}, Problems: problemsOf(answers)}
 
 	for _, p := range distinctPartitions(answers) {

@@ -10,10 +10,9 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/parley-chat/parley/cluster/inventory/internal/inventorypb"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/storage"
@@ -34,11 +33,11 @@ var kinds = []string{
 	string(storage.Export),
 }
 
-// Find implements the gRPC service.
-func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inventorypb.Found, error) {
+// find returns the places of this region that hold data of a user or a room, except file storage.
+func (x *Inventory) find(ctx context.Context, q *inventorypb.FindRequest) (*inventorypb.Found, error) {
 	subject, err := subjectOf(q)
 	if err != nil {
-		return nil, status.Error(codes.InvalidArgument, err.Error())
+		return nil, coded.Errorf(coded.BadRequest, "%v", err)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -57,7 +56,7 @@ func (x *Inventory) Find(ctx context.Context, q *inventorypb.FindRequest) (*inve
 
 	h, err := holdingsOf(ctx, s.Region, subject)
 	if err != nil {
-		return nil, status.Errorf(codes.Unavailable, "read the commit log: %v", err)
+		return nil, fmt.Errorf("read the commit log: %w", err)
 	}
 
 	found.Files = slices.Collect(maps.Keys(h.files))
@@ -157,10 +156,10 @@ func (s *Sources) addNodes(ctx context.Context, found *inventorypb.Found, h *hol
 	}
 }
 
-// FindFiles implements the gRPC service.
-func (x *Inventory) FindFiles(ctx context.Context, q *inventorypb.FindFilesRequest) (*inventorypb.Found, error) {
+// findFiles returns this region's file storage if it holds any of some files.
+func (x *Inventory) findFiles(ctx context.Context, q *inventorypb.FindFilesRequest) (*inventorypb.Found, error) {
 	if len(q.GetIds()) > maxFiles {
-		return nil, status.Errorf(codes.InvalidArgument, "ids: %d files: want at most %d", len(q.GetIds()), maxFiles)
+		return nil, coded.Errorf(coded.BadRequest, "ids: %d files: want at most %d", len(q.GetIds()), maxFiles)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)

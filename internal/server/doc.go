@@ -5,8 +5,7 @@
 //	node           builds a node from its configuration
 //	admin          the admin API and its client
 //	follow         the job that lets homes follow users
-//	regioncall     runs a part of an admin command in another region
-//	problem        the errors of admin commands
+//	hosting        what admin commands, imports and exports share
 //	status         parley status: tables, and the problems that need an operator
 //	bugreport      parley debug: the archive, and what it leaves out
 //	restart        parley admin restart: the order of the nodes, and their next process

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
@@ -76,11 +77,12 @@ func (a Account) NeedsClaim() bool { return a.Claim != nil || a.Note != nil }
 
 // Bindings ties accounts to the people at an OpenID provider.
 type Bindings struct {
+	regioncall.Caller
+
 	name   string // of this region
 	shards shard.Set
 	peers  *peers.Peers
 	signUp *signup.Agreement
-	remote Remote // nil if the region never has links
 }
 
 // Select returns the bindings that q selects, as this region knows them. On error, it still returns the bindings from
@@ -246,17 +248,23 @@ func selectByName(name string, ignoreCase bool, known []*logpb.Binding) (*logpb.
 	return matches[0], nil
 }
 
+var bindingsCall = regioncall.Declare("/parley.link.v1.Region/FindBindings", (*Bindings).serveSelect,
+	regioncall.Policy{Timeout: askBindingsTimeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.LeftOut})
+
+// serveSelect is Select for another region.
+func (bs *Bindings) serveSelect(ctx context.Context, q *logpb.BindingsQuery) (*logpb.Bindings, error) {
+	found, err := bs.Select(ctx, q)
+	return &logpb.Bindings{Bindings: found}, err
+}
+
 // askOthers returns the bindings that q selects in the other regions. On error, it still returns the bindings from the
 // regions that have answered.
-func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) ([]*logpb.Binding, error) {
-	if bs.remote == nil {
-		return nil, nil
+func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) (found []*logpb.Binding, err error) {
+	for _, a := range bindingsCall.InEach(ctx, bs, bs.peers.Names(), q) {
+		found = append(found, a.Value.GetBindings()...)
+		err = cmp.Or(err, a.Err)
 	}
-	ask := func(ctx context.Context, name string) ([]*logpb.Binding, error) {
-		return bs.remote.Bindings(ctx, name, q)
-	}
-	answers, err := fanout.Partial(ctx, askBindingsTimeout, bs.peers.Names(), ask)
-	return slices.Concat(answers...), err
+	return found, err
 }
 
 // addOthersBindings adds what the other regions know, because this region may be behind or may have lost its log. The
@@ -265,7 +273,7 @@ func (bs *Bindings) askOthers(ctx context.Context, q *logpb.BindingsQuery) ([]*l
 func (bs *Bindings) addOthersBindings(
 	ctx context.Context, q *logpb.BindingsQuery, known []*logpb.Binding,
 ) ([]*logpb.Binding, error) {
-	if bs.remote == nil {
+	if bs.peers.IsStandalone() {
 		return known, nil
 	}
 

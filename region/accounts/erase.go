@@ -15,6 +15,8 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -37,10 +39,11 @@ type Uploads interface {
 
 // Eraser erases the content of users.
 type Eraser struct {
+	regioncall.Caller
+
 	name      string // of this region
 	shards    shard.Set
 	peers     *peers.Peers
-	remote    Remote
 	accounts  *Accounts
 	directory *Directory
 	history   *history.History
@@ -87,8 +90,8 @@ func (er *Eraser) eraseInEachRegion(
 		}
 
 		for _, name := range others {
-			n, err := er.remote.Erase(ctx, name, accounts[0], onlyCount)
-			events += n
+			reply, err := eraseCall.Ask(ctx, er, name, &querypb.EraseRequest{User: accounts[0], OnlyCount: onlyCount})
+			events += int(reply.GetEvents())
 			note(name, cmp.Or(err, botsErr))
 		}
 	}
@@ -106,6 +109,15 @@ func (er *Eraser) eraseInEachRegion(
 // its text in the audit log.
 func IncompleteErasure(region string, reason error) error {
 	return fmt.Errorf("the erasure in %s is incomplete: %w", region, reason)
+}
+
+var eraseCall = regioncall.Declare("/parley.link.v1.Region/Erase", (*Eraser).serveErase,
+	regioncall.Policy{Timeout: regioncall.Lengthy, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
+
+// serveErase is EraseLocal for another region.
+func (er *Eraser) serveErase(ctx context.Context, q *querypb.EraseRequest) (*querypb.EraseReply, error) {
+	events, err := er.EraseLocal(ctx, q.GetUser(), q.GetOnlyCount())
+	return &querypb.EraseReply{Events: uint64(events)}, err
 }
 
 // EraseLocal is Erase for one account and for what this region has. With onlyCount, only one region counts each

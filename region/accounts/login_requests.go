@@ -12,11 +12,15 @@ import (
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // reconcileTimeout is how long a request waits for a shard to reconcile with the other regions.
 const reconcileTimeout = 3 * time.Second
+
+var loginCall = regioncall.Declare("/parley.link.v1.Region/ServeLogin", (*Logins).ServeLocal,
+	regioncall.Policy{Timeout: shard.Timeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
 
 // ask is send for a request that returns a login.
 func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest) (*logpb.Login, error) {
@@ -25,13 +29,8 @@ func (ls *Logins) ask(ctx context.Context, region string, q *logpb.LoginRequest)
 }
 
 // send sends a request to a region, which may be this one, and converts a refusal to an error of this package.
-func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest) (reply *logpb.LoginReply, err error) {
-	if region == ls.name {
-		reply, err = ls.ServeLocal(ctx, q)
-	} else {
-		reply, err = ls.remote.ServeLogin(ctx, region, q)
-	}
-
+func (ls *Logins) send(ctx context.Context, region string, q *logpb.LoginRequest) (*logpb.LoginReply, error) {
+	reply, err := loginCall.In(ctx, ls, region, q)
 	code := coded.Code(reply.GetCode())
 	switch {
 	case err != nil || code == "":

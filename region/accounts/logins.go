@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
@@ -91,18 +92,19 @@ func hasExpired(f *logpb.LoginField) bool { return f.GetExpires() <= time.Now().
 
 // Logins stores built-in accounts and the administrator role. Its methods may be called in any region.
 type Logins struct {
+	regioncall.Caller
+
 	name     string // of this region
 	shards   shard.Set
 	accounts *Accounts
 	peers    *peers.Peers
 	homes    Homes
 	signUp   *signup.Agreement
-	remote   Remote // nil if the region never has links
 }
 
 // NewLogins returns the Logins of the named region.
-func NewLogins(name string, a *Accounts, p *peers.Peers, homes Homes, s *signup.Agreement, remote Remote) *Logins {
-	return &Logins{name: name, shards: a.shards, accounts: a, peers: p, homes: homes, signUp: s, remote: remote}
+func NewLogins(name string, a *Accounts, p *peers.Peers, homes Homes, s *signup.Agreement) *Logins {
+	return &Logins{Caller: p.Caller(), name: name, shards: a.shards, accounts: a, peers: p, homes: homes, signUp: s}
 }
 
 // Get returns this region's copy of the account with a name, ignoring case. The copy may lag, which AddDevice and all

@@ -9,6 +9,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 // Homes finds and assigns the regions that serve users.
@@ -26,15 +28,15 @@ type Homes interface {
 // Recipients handles what the recipients of notifications request without a token. Each request has a secret instead,
 // which is stored with the user's settings. So the secret moves and fails over with the user, and ends with an erasure.
 type Recipients struct {
-	name     string
+	regioncall.Caller
+
 	accounts *Accounts
 	homes    Homes
-	remote   Remote
 }
 
-// NewRecipients returns the Recipients of the named region.
-func NewRecipients(name string, a *Accounts, homes Homes, remote Remote) *Recipients {
-	return &Recipients{name: name, accounts: a, homes: homes, remote: remote}
+// NewRecipients returns the Recipients of a region.
+func NewRecipients(a *Accounts, homes Homes) *Recipients {
+	return &Recipients{Caller: a.peers.Caller(), accounts: a, homes: homes}
 }
 
 // HashSecret returns what a push subscription stores of its secret, or nil for "". A reader of the database or of a
@@ -54,18 +56,18 @@ func (r *Recipients) Serve(ctx context.Context, q *querypb.RecipientRequest) (*q
 		return &querypb.RecipientReply{}, nil
 	}
 
-	switch region, err := r.homes.ServingRegion(ctx, q.GetUser()); {
-	case err != nil || region == "":
+	region, err := r.homes.ServingRegion(ctx, q.GetUser())
+	if err != nil || region == "" {
 		return &querypb.RecipientReply{}, err
-	case region == r.name:
-		return r.ServeLocal(ctx, q)
-	default:
-		return r.remote.ServeRecipient(ctx, region, q)
 	}
+	return recipientCall.In(ctx, r, region, q)
 }
 
-// ServeLocal is Serve for a user whom this region serves.
-func (r *Recipients) ServeLocal(ctx context.Context, q *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
+var recipientCall = regioncall.Declare("/parley.link.v1.Region/ServeRecipient", (*Recipients).serveHere,
+	regioncall.Policy{Timeout: shard.Timeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
+
+// serveHere is Serve for a user whom this region serves.
+func (r *Recipients) serveHere(ctx context.Context, q *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
 	all, err := r.accounts.Notifications(ctx, []string{q.GetUser()})
 	if err != nil {
 		return nil, err

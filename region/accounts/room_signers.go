@@ -4,9 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // RoomSigners has the keys of a user's devices that have signed records of encrypted rooms.
@@ -71,6 +74,17 @@ func (er *Eraser) RoomSigners(ctx context.Context, user string) (signers RoomSig
 	return finder.RoomSigners, nil
 }
 
+var roomSignersCall = regioncall.Declare("/parley.link.v1.Region/RoomSigners", (*Eraser).serveRoomSigners,
+	regioncall.Policy{Timeout: time.Minute, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
+
+// serveRoomSigners is RoomSigners for another region.
+func (er *Eraser) serveRoomSigners(
+	ctx context.Context, q *querypb.RoomSignersRequest,
+) (*querypb.RoomSignersReply, error) {
+	signers, err := er.RoomSigners(ctx, q.GetUser())
+	return &querypb.RoomSignersReply{Creators: signers.Creators, Others: signers.Others}, err
+}
+
 // allRoomSigners returns a user's signers in all regions. No single region need have all of the user's rooms.
 func (er *Eraser) allRoomSigners(ctx context.Context, user string) (RoomSigners, error) {
 	all, err := er.RoomSigners(ctx, user)
@@ -79,12 +93,12 @@ func (er *Eraser) allRoomSigners(ctx context.Context, user string) (RoomSigners,
 	}
 
 	for _, name := range er.peers.All() {
-		theirs, err := er.remote.RoomSigners(ctx, name, user)
+		theirs, err := roomSignersCall.Ask(ctx, er, name, &querypb.RoomSignersRequest{User: user})
 		if err != nil {
 			return all, fmt.Errorf("ask %s about the user's rooms: %w", name, err)
 		}
-		all.Creators = append(all.Creators, theirs.Creators...)
-		all.Others = append(all.Others, theirs.Others...)
+		all.Creators = append(all.Creators, theirs.GetCreators()...)
+		all.Others = append(all.Others, theirs.GetOthers()...)
 	}
 
 	all.Creators = slices.Compact(slices.Sorted(slices.Values(all.Creators)))

@@ -11,7 +11,6 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -54,7 +53,7 @@ func TestKeeperThatWasAwayLearnsOfTheLastDeletionInAnotherRegion(t *testing.T) {
 type settleFailure struct{ grpc.ClientConnInterface }
 
 func (c settleFailure) Invoke(ctx context.Context, method string, args, reply any, opts ...grpc.CallOption) error {
-	if method == filespb.Files_Settle_FullMethodName {
+	if method == settleCall.Name() {
 		return shard.ErrUnavailable
 	}
 	return c.ClientConnInterface.Invoke(ctx, method, args, reply, opts...)

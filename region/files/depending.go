@@ -80,12 +80,7 @@ func (f *Files) askDepending(
 		return f.answerDepending(ctx, q)
 	}
 
-	client, err := f.client(name)
-	if err != nil {
-		return nil, err
-	}
-
-	reply, err := client.Depending(ctx, q)
+	reply, err := dependingCall.Ask(ctx, f, name, q)
 	if errors.Is(err, shard.ErrUnsupported) { // it has no file storage
 		return &filespb.DependingReply{}, nil
 	}

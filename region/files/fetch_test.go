@@ -24,6 +24,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -56,7 +57,7 @@ func startSite(t *testing.T, name string, s store) *site {
 	t.Helper()
 	logger := slog.New(slog.DiscardHandler)
 	shards := regiontest.OpenLog(t, commitlog.Config{Region: name}).Set
-	server := rpc.NewServer()
+	calls, server := regioncall.NewServer()
 	x := &site{t: t, store: s, shard: shards[0]}
 	x.Files = New(server, Config{
 		Region: name, Bucket: s, MaxBytes: 10 << 20, CopyBytes: testCopyBytes, Logger: logger,
@@ -66,6 +67,7 @@ func startSite(t *testing.T, name string, s store) *site {
 			return commitlog.IDOf(b), err
 		},
 	})
+	calls.Serve(x.Files)
 	x.region.Store(region.New(name, shards, nil))
 	port, err := transport.TCP().Listen(t.Context(), "127.0.0.1:0")
 	require.NoError(t, err)

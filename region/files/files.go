@@ -26,6 +26,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/storage"
 )
@@ -70,6 +71,8 @@ var (
 
 // Files gives access to the files of a region.
 type Files struct {
+	regioncall.Caller
+
 	cfg     Config
 	metrics *metrics
 	logger  *slog.Logger
@@ -108,7 +111,7 @@ type Files struct {
 	pastUsages map[string]pastUsage   // by folder
 }
 
-// New returns the files of a region, and serves other regions.
+// New returns the files of a region, and streams them to other regions. A regioncall.Server serves their other calls.
 func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
@@ -136,6 +139,8 @@ func New(server grpc.ServiceRegistrar, cfg Config) *Files {
 		smallKeeps:      semaphore.NewWeighted(maxKeeps),
 		largeKeeps:      semaphore.NewWeighted(maxKeeps),
 	}
+	conn := func(region string) (grpc.ClientConnInterface, error) { return f.cfg.Conn(region) }
+	f.Caller = regioncall.NewCaller(cfg.Region, conn, func() []string { return f.regions()[1:] })
 	f.damage = newDamageTracker(f.logger, f.metrics.damaged)
 	if cfg.Log != nil {
 		f.claimed = &claimedBucket{bucket: cfg.Bucket, log: cfg.Log, now: cfg.Now}

@@ -156,11 +156,7 @@ func (f *Files) askToKeep(ctx context.Context, name string, q *filespb.SettleReq
 }
 
 func (f *Files) askToSettle(ctx context.Context, name string, q *filespb.SettleRequest) (isKeeper bool, err error) {
-	client, err := f.client(name)
-	if err != nil {
-		return false, err
-	}
-	reply, err := client.Settle(ctx, q)
+	reply, err := settleCall.Ask(ctx, f, name, q)
 	return reply.GetIsKeeper(), remoteError(name, err)
 }
 

@@ -359,13 +359,14 @@ func TestPinnedFileGoesOnlyToRegionsThatKnowItsRoom(t *testing.T) {
 }
 
 func TestRequestsOfOtherRegionsNameOnlyFiles(t *testing.T) {
-	client := filespb.NewFilesClient(linkConn{startSite(t, us, newFolder(t)).conn})
-	_, err := client.Locate(t.Context(), &filespb.LocateRequest{Ids: []string{"../parley-files"}})
+	conn, f := linkConn{startSite(t, us, newFolder(t)).conn}, newFiles(t, newFolder(t), nil)
+	f.cfg.Conn = func(string) (grpc.ClientConnInterface, error) { return conn, nil }
+	_, err := locateCall.Ask(t.Context(), f, us, &filespb.LocateRequest{Ids: []string{"../parley-files"}})
 	require.ErrorContains(t, err, "want the ID of an uploaded file")
-	_, err = client.Locate(t.Context(), &filespb.LocateRequest{Ids: make([]string, maxLocated+1)})
+	_, err = locateCall.Ask(t.Context(), f, us, &filespb.LocateRequest{Ids: make([]string, maxLocated+1)})
 	require.ErrorContains(t, err, "want at most 200")
-	_, err = client.Settle(t.Context(), &filespb.SettleRequest{Id: "../parley-files"})
+	_, err = settleCall.Ask(t.Context(), f, us, &filespb.SettleRequest{Id: "../parley-files"})
 	require.ErrorContains(t, err, "want the ID of an uploaded file")
-	_, err = client.Depending(t.Context(), &filespb.DependingRequest{})
+	_, err = dependingCall.Ask(t.Context(), f, us, &filespb.DependingRequest{})
 	require.ErrorContains(t, err, "leaving_region")
 }

@@ -153,15 +153,6 @@ func (f *Files) regions() []string {
 	return append([]string{f.cfg.Region}, f.cfg.Regions()...)
 }
 
-// client returns the service of another region.
-func (f *Files) client(name string) (filespb.FilesClient, error) {
-	conn, err := f.cfg.Conn(name)
-	if err != nil {
-		return nil, errors.Join(shard.ErrUnavailable, err)
-	}
-	return filespb.NewFilesClient(conn), nil
-}
-
 // locate asks all regions about at most maxLocated files. It fails if this region cannot answer.
 func (f *Files) locate(ctx context.Context, ids ...string) ([]*findings, error) {
 	s := f.ask(ctx, f.regions(), &filespb.LocateRequest{Ids: ids})
@@ -207,11 +198,7 @@ func (f *Files) askRegion(ctx context.Context, name string, q *filespb.LocateReq
 	if name == f.cfg.Region {
 		return f.answerLocate(ctx, q, f.holdings)
 	}
-	client, err := f.client(name)
-	if err != nil {
-		return nil, err
-	}
-	return client.Locate(ctx, q)
+	return locateCall.Ask(ctx, f, name, q)
 }
 
 // merge returns the findings for each of ids. A region that has not applied a deletion yet is overruled. An expiry

@@ -87,9 +87,9 @@ func (f *Files) addFallback(ctx context.Context, content *parts, others []string
 func (f *Files) readFrom(
 	ctx context.Context, home string, q *filespb.ReadRequest,
 ) (file event.File, content *parts, err error) {
-	client, err := f.client(home)
+	conn, err := f.cfg.Conn(home)
 	if err != nil {
-		return file, nil, err
+		return file, nil, remoteError(home, err)
 	}
 
 	ctx, timer := progress.WithTimer(ctx, partTimeout)
@@ -100,7 +100,7 @@ func (f *Files) readFrom(
 		}
 	}()
 
-	stream, err := client.Read(ctx, q)
+	stream, err := filespb.NewFilesClient(conn).Read(ctx, q)
 	if err != nil {
 		return file, nil, remoteError(home, err)
 	}

@@ -175,14 +175,6 @@ func (f *Files) checkUse(ctx context.Context, conv event.Conv, id string, askedR
 
 // isUsedIn asks another region whether a message of a conversation has a file.
 func (f *Files) isUsedIn(ctx context.Context, name string, q *filespb.UsedRequest) (bool, error) {
-	client, err := f.client(name)
-	if err != nil {
-		return false, err
-	}
-
-	reply, err := client.Used(ctx, q)
-	if err != nil {
-		return false, remoteError(name, err)
-	}
-	return reply.GetUsed(), nil
+	reply, err := usedCall.Ask(ctx, f, name, q)
+	return reply.GetUsed(), remoteError(name, err)
 }

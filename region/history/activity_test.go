@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -70,7 +71,7 @@ func TestActivityKeepsRecentItemsWhileTheDatabaseIsUnavailable(t *testing.T) {
 		regiontest.Execute(t, shards[0], &logpb.Command{PostEvent: logpb.FromEvent(e)})
 	}
 	regiontest.Execute(t, shards[0], &logpb.Command{TrimContent: &logpb.TrimContent{Upto: 100, Before: event.MaxTS}})
-	h := New("aa", shards, nil, nil, nil)
+	h := New("aa", shards, peers.New("aa", nil, nil), nil)
 	h.SetDatabase(db)
 	for _, want := range [][]string{{"latest"}, {"latest", "restored"}} {
 		page, err := h.Activity(t.Context(), &logpb.ActivityQuery{User: "ben", Limit: 10})

@@ -152,7 +152,7 @@ func startOfNewest(events []*event.Event) int {
 // lost afterward. The history region may have lost its log, and not have recovered it yet. So pageBeforeStart asks all
 // regions before it returns an incomplete page.
 func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, error) {
-	if h.remote == nil {
+	if h.peers.IsStandalone() {
 		return Page{}, shard.ErrUnavailable
 	}
 
@@ -164,7 +164,7 @@ func (h *History) pageBeforeStart(ctx context.Context, c *state.View) (Page, err
 		return h.pageFromAllRegions(ctx, c.ID, q)
 	}
 
-	page, err := h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
+	page, err := h.AskForPage(ctx, c.HistoryRegion, c.ID, q)
 	if err != nil {
 		return h.backfillFromStandIn(ctx, c, q, err)
 	}

@@ -10,11 +10,12 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/zones"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 // manualBackfiller returns a backfiller without jobs, whose steps do nothing but wait for release.
 func manualBackfiller(t *testing.T, release <-chan struct{}) *backfiller {
-	h := New("aa", regiontest.Open(t, 1, nil), nil, zones.New("aa", nil, nil), nil)
+	h := New("aa", regiontest.Open(t, 1, nil), peers.New("aa", nil, nil), zones.New("aa", nil, nil))
 	b := h.newBackfiller(t.Context(), 0)
 	h.backfillers[0].Store(b)
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
@@ -14,16 +15,24 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // regionsWithLostLog has two regions: bb, which has lost its log, and cc, which has all events.
 type regionsWithLostLog struct {
-	region.OtherRegions
+	peers.Links
 	said *event.Event
 }
 
 func (*regionsWithLostLog) Names() []string { return []string{"bb", "cc"} }
+
+func (*regionsWithLostLog) Info(string) peers.Info { return peers.Info{} }
+
+func (f *regionsWithLostLog) Conn(at string) (grpc.ClientConnInterface, error) {
+	return servePages(at, f.Page)
+}
 
 func (f *regionsWithLostLog) Page(_ context.Context, at string, _ event.Conv, _ history.Request) (history.Page, error) {
 	if at == "bb" {
@@ -82,4 +91,16 @@ func TestBackfillAsksAllRegions(t *testing.T) {
 	have, err := sh.Event(t.Context(), room, e.ID())
 	require.NoError(t, err)
 	require.NotNil(t, have)
+}
+
+// servePages returns the connection to a region that responds to requests for pages.
+func servePages(
+	at string, read func(context.Context, string, event.Conv, history.Request) (history.Page, error),
+) (grpc.ClientConnInterface, error) {
+	answer := func(ctx context.Context, conv event.Conv, q history.Request) (history.Page, error) {
+		return read(ctx, at, conv, q)
+	}
+	return regiontest.Answer(func(ctx context.Context, q *querypb.PageRequest) (*querypb.PageReply, error) {
+		return history.ServePage(ctx, q, answer)
+	})
 }

@@ -1,7 +1,6 @@
 package history
 
 import (
-	"context"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -10,30 +9,21 @@ import (
 	lru "github.com/hashicorp/golang-lru"
 	"golang.org/x/time/rate"
 
-	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// Remote reads history from another region.
-type Remote interface {
-	// Page asks a region for the result of its History.Answer.
-	// A page ForBackfill gives way to live messages, so it may be smaller than requested.
-	Page(ctx context.Context, region string, conv event.Conv, q Request) (Page, error)
-	// Search asks a region to search the conversations q.Convs.
-	Search(ctx context.Context, region string, q commitlog.Search) (commitlog.Found, error)
-}
-
 // History reads the events of a region's conversations.
 type History struct {
+	regioncall.Caller
+
 	name     string
 	shards   shard.Set
 	peers    *peers.Peers
 	zones    *zones.Zones
-	remote   Remote   // nil if the region never has links
 	database Database // nil without a database
 
 	log        *slog.Logger
@@ -45,18 +35,19 @@ type History struct {
 	restored sync.Map                 // the keys are the restoredShard values that are known
 	erasures atomic.Pointer[Erasures] // the latest result of Erasures, which is never modified
 	slowAt   sync.Map                 // by region, the time.Time when it last exceeded linkContentTimeout
+	pacers   sync.Map                 // by region, its *pacer
 	tallies  *lru.Cache               // from tallyKey to *sharedTally
 }
 
 // New returns the History of the named region.
-func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones, remote Remote) *History {
+func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones) *History {
 	tallies, _ := lru.New(maxTallies) // it fails only without a size
 	return &History{
+		Caller:      p.Caller(),
 		name:        name,
 		shards:      shards,
 		peers:       p,
 		zones:       z,
-		remote:      remote,
 		backfillers: make([]atomic.Pointer[backfiller], len(shards)),
 		log:         slog.New(slog.DiscardHandler),
 		missingLog:  rate.Sometimes{Interval: time.Minute},

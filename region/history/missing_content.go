@@ -109,7 +109,7 @@ func (h *History) checkReconciled(ctx context.Context, sh shard.Shard) error {
 // HasLastCopy reports whether only this region has some content that is missing from another region's replica.
 func (h *History) HasLastCopy(ctx context.Context, region string, conv event.Conv) (bool, error) {
 	read := func(ctx context.Context, conv event.Conv, q Query) (Page, error) {
-		return h.remote.Page(ctx, region, conv, Request{Query: q, AskedRegions: []string{h.name}})
+		return h.AskForPage(ctx, region, conv, Request{Query: q, AskedRegions: []string{h.name}})
 	}
 	for page, err := range Pages(ctx, read, conv, allLocalEvents) {
 		if err != nil {
@@ -224,7 +224,7 @@ func (h *History) othersContents(
 	ctx context.Context, conv event.Conv, missing []event.ID, read remoteContents,
 ) (map[event.ID]Content, error) {
 	found := make(map[event.ID]Content)
-	if len(missing) == 0 || h.remote == nil {
+	if len(missing) == 0 || h.peers.IsStandalone() {
 		return found, nil
 	}
 
@@ -288,7 +288,7 @@ func (h *History) contentsIn(
 
 		q.After, q.Upto = cursorsAround(wanted)
 		request := Request{Query: q, Purpose: ForContent, AskedRegions: []string{h.name}, Wanted: wanted}
-		return h.remote.Page(ctx, region, conv, request)
+		return h.AskForPage(ctx, region, conv, request)
 	}
 
 	found := make(map[event.ID]Content)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
@@ -16,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -36,7 +38,7 @@ func (emptyDatabase) ReportMissing(context.Context, int, event.Conv) {}
 
 // regionsWithContent has two regions: bb, which returns one event per page, and cc, which returns all at once.
 type regionsWithContent struct {
-	region.OtherRegions
+	peers.Links
 	inBB     []*event.Event
 	inCC     []*event.Event
 	errOfCC  error
@@ -44,6 +46,12 @@ type regionsWithContent struct {
 }
 
 func (*regionsWithContent) Names() []string { return []string{"bb", "cc"} }
+
+func (*regionsWithContent) Info(string) peers.Info { return peers.Info{} }
+
+func (r *regionsWithContent) Conn(at string) (grpc.ClientConnInterface, error) {
+	return servePages(at, r.Page)
+}
 
 func (r *regionsWithContent) Page(ctx context.Context, at string, _ event.Conv, q history.Request) (history.Page, error) {
 	if at == "cc" && r.isCCHung {

@@ -135,7 +135,7 @@ func (p pager) locate(
 			return q, nil, err
 		case before != nil:
 			q.BeforeAt = before.Place()
-		case p.remote == nil || c.HistoryStart.Get(q.Before.Origin) < q.Before.Seq:
+		case p.peers.IsStandalone() || c.HistoryStart.Get(q.Before.Origin) < q.Before.Seq:
 			return q, nil, noSuchEvent("before", q.Before)
 		default:
 			page, err := p.src.pageBelowHistoryStart(ctx, c, q)
@@ -235,7 +235,7 @@ func (h *History) pageBelowHistoryStart(ctx context.Context, c *state.View, q Re
 	if q.LocalOnly || slices.Contains(q.AskedRegions, c.HistoryRegion) {
 		return emptyPage(q)
 	}
-	if h.remote == nil {
+	if h.peers.IsStandalone() {
 		return Page{}, shard.ErrUnavailable
 	}
 
@@ -243,7 +243,7 @@ func (h *History) pageBelowHistoryStart(ctx context.Context, c *state.View, q Re
 	if h.peers.IsRemoved(c.HistoryRegion) {
 		return h.pageFromAllRegions(ctx, c.ID, q)
 	}
-	return h.remote.Page(ctx, c.HistoryRegion, c.ID, q)
+	return h.AskForPage(ctx, c.HistoryRegion, c.ID, q)
 }
 
 // belowHistoryStart returns the part of a query that goes to another region.

@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 func TestTotalsAreBoundedAndKeepTheReadersOwn(t *testing.T) {
@@ -60,7 +61,7 @@ func TestCountContinuesAfterAFailedRead(t *testing.T) {
 }
 
 func TestCrowdGetsTheTotalsOf5000People(t *testing.T) {
-	h := New("aa", regiontest.Open(t, 1, nil), nil, nil, nil)
+	h := New("aa", regiontest.Open(t, 1, nil), peers.New("aa", nil, nil), nil)
 	room, vote := event.NewRoom(), event.ID{Origin: "bb.1", Seq: 1}
 	items := []*logpb.ReplicationItem{{Snapshot: &logpb.ConversationSnapshot{
 		Conv: room[:], Kind: event.ConvRoom,

@@ -79,7 +79,7 @@ func askAll[T any](ctx context.Context, h *History, askedRegions []string, ask f
 // askAllForPage is askAll for a page.
 func (h *History) askAllForPage(ctx context.Context, conv event.Conv, q Request) ([]Page, error) {
 	pages, err := askAll(ctx, h, q.AskedRegions, func(ctx context.Context, name string) (Page, error) {
-		page, err := h.remote.Page(ctx, name, conv, q)
+		page, err := h.AskForPage(ctx, name, conv, q)
 		if coded.CodeOf(err) == coded.NotFound {
 			err = nil // that region doesn't have the event that the query names
 		}

@@ -163,13 +163,13 @@ func (h *History) searchEarlier(ctx context.Context, q commitlog.Search, found [
 
 	q.AskedRegions = slices.Concat(q.AskedRegions, removed, []string{h.name})
 	ask := func(ctx context.Context, name string) (commitlog.Found, error) {
-		if h.remote == nil {
+		if h.peers.IsStandalone() {
 			return commitlog.Found{IsIncomplete: true}, nil
 		}
 
 		q := q
 		q.Convs = byRegion[name]
-		if f, err := h.remote.Search(ctx, name, q); err == nil && f.Failure == "" {
+		if f, err := h.askToSearch(ctx, name, q); err == nil && f.Failure == "" {
 			return f, nil
 		}
 		q.AskedRegions = append(slices.Clip(q.AskedRegions), name)

@@ -26,7 +26,7 @@ const standInDelay = regionPatience / 2
 // readFromAnyReplica is pageBelowHistoryStart for a person. It asks the history region first, and another replica each
 // time that the previous region fails or stalls. The first page wins.
 func (h *History) readFromAnyReplica(ctx context.Context, c *state.View, q Request) (Page, error) {
-	if q.LocalOnly || h.remote == nil {
+	if q.LocalOnly || h.peers.IsStandalone() {
 		return Page{}, fmt.Errorf("%w: the events are in %s", shard.ErrUnavailable, c.HistoryRegion)
 	}
 	if slices.Contains(q.AskedRegions, c.HistoryRegion) {
@@ -90,13 +90,13 @@ func (h *History) readFrom(ctx context.Context, region string, c *state.View, q 
 		q.Purpose = ForCopy // only whole pages show what is lost
 		return h.pageFromAllRegions(ctx, c.ID, q)
 	}
-	return h.remote.Page(ctx, region, c.ID, q)
+	return h.AskForPage(ctx, region, c.ID, q)
 }
 
 // readFromStandIn reads from a region other than the history region, and fails unless its replica is current.
 func (h *History) readFromStandIn(ctx context.Context, region string, conv event.Conv, q Request) (Page, error) {
 	q.LocalOnly = true
-	page, err := h.remote.Page(ctx, region, conv, q)
+	page, err := h.AskForPage(ctx, region, conv, q)
 	if err != nil {
 		return Page{}, err
 	}
@@ -118,7 +118,7 @@ func (h *History) readFromStandIn(ctx context.Context, region string, conv event
 func (h *History) backfillFromStandIn(ctx context.Context, c *state.View, q Request, failure error) (Page, error) {
 	q.LocalOnly = true
 	for _, region := range h.otherReplicas(c, nil) {
-		page, err := h.remote.Page(ctx, region, c.ID, q)
+		page, err := h.AskForPage(ctx, region, c.ID, q)
 		if err == nil && page.IsFromReplica && page.HasWholeHistory && reachesUpto(page, c.HistoryStart) {
 			return page, nil
 		}
@@ -149,7 +149,7 @@ func (h *History) searchStandIns(ctx context.Context, q commitlog.Search) commit
 	ask := func(ctx context.Context, name string) (commitlog.Found, error) {
 		q := q
 		q.Convs = byRegion[name]
-		found, err := h.remote.Search(ctx, name, q)
+		found, err := h.askToSearch(ctx, name, q)
 		found.Messages = h.confirmMatches(ctx, name, views, found.Messages)
 		return found, err
 	}

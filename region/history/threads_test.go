@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
@@ -34,6 +35,10 @@ type regionWithSummary struct {
 	regionsWithContent
 	root    *event.Event
 	summary *logpb.ThreadView
+}
+
+func (r *regionWithSummary) Conn(at string) (grpc.ClientConnInterface, error) {
+	return servePages(at, r.Page)
 }
 
 func (r *regionWithSummary) Page(context.Context, string, event.Conv, history.Request) (history.Page, error) {

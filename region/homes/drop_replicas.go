@@ -86,7 +86,7 @@ func (m *Moves) dropReplicasIn(ctx context.Context, sh shard.Shard, u *logpb.Use
 	}
 
 	for some := range slices.Chunk(slices.Collect(maps.Keys(heads)), 100) {
-		a, err := m.remote.MoveProgress(ctx, u.GetHome(), u, some)
+		a, err := AskForProgress(ctx, m.peers, u.GetHome(), u, some)
 		if err != nil {
 			return err
 		}

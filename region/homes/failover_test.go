@@ -17,7 +17,7 @@ import (
 
 // newFailovers returns the Failovers of a region whose peers are reached through links.
 func newFailovers(name string, shards shard.Set, links peers.Links) *Failovers {
-	_, _, _, failovers := New(name, shards, peers.New(name, shards, links), nil, nil, nil, nil, nil)
+	_, _, _, failovers := New(name, shards, peers.New(name, shards, links), nil, nil, nil, nil)
 	return failovers
 }
 

@@ -42,7 +42,7 @@ const maxHomeLookups = 16
 // briefly. If one of them doesn't answer, and no other knows the user, the error is an UnconfirmedError.
 func (h *Homes) Find(ctx context.Context, user string) (string, error) {
 	home, err := h.KnownHome(ctx, user)
-	if err != nil || home != "" || h.remote == nil {
+	if err != nil || home != "" || h.peers.IsStandalone() {
 		return home, err
 	}
 
@@ -56,19 +56,16 @@ func (h *Homes) Find(ctx context.Context, user string) (string, error) {
 // CheckReachable returns an UnconfirmedError for a display name, unless all regions that Find would ask respond. The
 // name must not be a valid username. It takes one round trip, because a link notices silence only after seconds.
 func (h *Homes) CheckReachable(ctx context.Context, name string) error {
-	if h.remote == nil {
-		return nil
-	}
 	_, err := h.askForHome(ctx, name, h.failovers.Lost()) // no region knows such a user, so each has to respond
 	return err
 }
 
-// askForHome is Remote.Home with a short timeout. Its error is an UnconfirmedError.
+// askForHome is askAllForHome with a short timeout. Its error is an UnconfirmedError.
 func (h *Homes) askForHome(ctx context.Context, user string, lost map[string]string) (string, error) {
 	ctx, cancel := progress.WithTimeout(ctx, h.findTimeout())
 	defer cancel()
 
-	home, err := h.remote.Home(ctx, user, lost)
+	home, err := h.askAllForHome(ctx, user, lost)
 	if err != nil {
 		return "", &UnconfirmedError{Name: user, Err: err}
 	}

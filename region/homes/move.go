@@ -85,7 +85,7 @@ func (m *Moves) MoveUser(ctx context.Context, user, newHome string, report func(
 
 // move is MoveUser. The new home gets the trail, which is nil unless the move is automatic.
 func (m *Moves) move(ctx context.Context, user, newHome string, trail *logpb.Trail, report func(Stage)) error {
-	if m.remote == nil || (newHome != m.name && !slices.Contains(m.peers.Names(), newHome)) {
+	if m.peers.IsStandalone() || (newHome != m.name && !slices.Contains(m.peers.Names(), newHome)) {
 		return fmt.Errorf("to: no link from %s to region %q", m.name, newHome)
 	}
 
@@ -326,7 +326,7 @@ func (m *Moves) waitProgress(
 	ctx context.Context, pending []string, u *logpb.UserHome, report func(Stage), isEnough func(MoveProgress) bool,
 ) error {
 	ask := func(ctx context.Context, name string) (MoveProgress, error) {
-		return m.remote.MoveProgress(ctx, name, u, nil)
+		return AskForProgress(ctx, m.peers, name, u, nil)
 	}
 
 	answered := time.Now()

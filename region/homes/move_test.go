@@ -6,19 +6,22 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // next is the region to which a user moves. It replicates some events later than the former home, and has written an
 // event that has not arrived there yet.
 type next struct {
-	region.OtherRegions
+	peers.Links
 	of   shard.Shard
 	say  func() // makes the event arrive
 	late int    // number of times that it still reports missing events
@@ -35,24 +38,26 @@ func (n *next) LastRows(context.Context, string) ([]uint64, error) {
 	return []uint64{1}, nil
 }
 
-func (n *next) MoveProgress(
-	ctx context.Context, _ string, _ *logpb.UserHome, convs []event.Conv,
-) (homes.MoveProgress, error) {
+func (n *next) Conn(string) (grpc.ClientConnInterface, error) { return regiontest.Answer(n.progress) }
+
+func (n *next) progress(ctx context.Context, q *querypb.ArrivedRequest) (*querypb.ArrivedReply, error) {
 	if n.away {
-		return homes.MoveProgress{}, fmt.Errorf("%w: region bb cannot be reached", shard.ErrUnavailable)
+		return nil, fmt.Errorf("%w: region bb cannot be reached", shard.ErrUnavailable)
 	}
-	a := homes.MoveProgress{HomeApplied: true, Complete: make(map[event.Conv]event.Cursor)}
-	for _, conv := range convs {
-		view, err := n.of.Conversation(ctx, conv)
+	reply := &querypb.ArrivedReply{HomeApplied: true}
+	for _, conv := range q.GetConvs() {
+		view, err := n.of.Conversation(ctx, shard.ToConv(conv))
 		if err != nil {
-			return a, err
+			return nil, err
 		}
-		if a.Complete[conv] = view.Head; n.late > 0 {
+		heads := view.Head
+		if n.late > 0 {
 			n.late--
-			a.Complete[conv] = view.Head[:1]
+			heads = heads[:1]
 		}
+		reply.Complete = append(reply.Complete, &querypb.CompleteConversation{Conv: conv, Heads: logpb.FromCursor(heads)})
 	}
-	return a, nil
+	return reply, nil
 }
 
 // A move leaves nothing in the former home region, including events that arrive during the move. While the next home is

@@ -59,10 +59,7 @@ func (h *Homes) ServingRegion(ctx context.Context, user string) (string, error) 
 // learnHome asks the other regions for the home of a user whom this region does not know, and records it. It returns ""
 // if they do not know the user either.
 func (h *Homes) learnHome(ctx context.Context, user string) (string, error) {
-	if h.remote == nil {
-		return "", nil
-	}
-	home, err := h.remote.Home(ctx, user, h.failovers.Lost())
+	home, err := h.askAllForHome(ctx, user, h.failovers.Lost())
 	if err != nil || home == "" {
 		return "", err
 	}
@@ -145,19 +142,17 @@ func (h *Homes) register(ctx context.Context, user, tokenHome string, lacksAnswe
 	}
 
 	// Two regions may register the same user at the same time, so one region decides for all.
-	if h.remote != nil {
-		decided, err := h.remote.AssignHome(ctx, h.name, user, home, lost)
-		if err != nil {
-			return "", err
-		}
-		home = cmp.Or(decided, home)
+	decided, err := h.askToAssign(ctx, user, home, lost)
+	if err != nil {
+		return "", err
 	}
+	home = cmp.Or(decided, home)
 
 	if len(lost) > 0 && home == h.name {
 		return h.registerHere(ctx, user)
 	}
 
-	home, err := h.RegisterAt(ctx, user, home)
+	home, err = h.RegisterAt(ctx, user, home)
 	if err == nil && home == h.name && h.standby.Name() != "" {
 		_ = h.standby.addStandby(ctx, &logpb.UserHome{User: user}) // Standby.Prepare repeats it
 	}

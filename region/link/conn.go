@@ -8,7 +8,7 @@ import (
 	"google.golang.org/grpc"
 )
 
-// Conn returns a connection to any node of another region, for the other services on its port. While the region
+// Conn returns a connection to any node of another region, for requests other than replication. While the region
 // cannot be reached, calls fail with ErrUnavailable, and calls in progress end.
 func (l *Links) Conn(region string) (grpc.ClientConnInterface, error) {
 	p, err := l.peer(region)

@@ -1,5 +1,5 @@
-// Package link connects a region with the other regions. It replicates their logs, answers their requests, and relays
-// the frames of roaming clients.
+// Package link connects a region with the other regions. It replicates their logs, and relays the frames of roaming
+// clients. Other packages use its connections for the calls that they declare with package regioncall.
 //
 // For each other region and shard, one reader follows the log there, from the position in this region's log. It writes
 // the rows for this region in one entry with the new position. Without a valid position, the regions reconcile first.
@@ -47,8 +47,7 @@
 // # Outages
 //
 // A region that goes down delays requests for about 3 s, or 5 s on a quiet link, until its connection is lost and none
-// of its addresses answers. Requests in progress then end, and new ones fail at once. A node that can't reach its own
-// leaders responds to another region's lookups within 40 ms, with what it has.
+// of its addresses answers. Requests in progress then end, and new ones fail at once.
 //
 // # Left to others
 //

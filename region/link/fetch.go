@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -64,9 +65,9 @@ func (r *reader) fetch(ctx context.Context, m missing) error {
 
 		q.LocalOnly = request.LocalOnly
 		request.Query = q
-		page, err := r.peer.page(ctx, m.conv, request)
+		page, err := r.region.History.AskForPage(ctx, r.peer.name, m.conv, request)
 		if errors.Is(err, shard.ErrUnavailable) && r.askForLess(m, &request) {
-			page, err = r.peer.page(ctx, m.conv, request)
+			page, err = r.region.History.AskForPage(ctx, r.peer.name, m.conv, request)
 		}
 		return r.region.History.FindMissingForLink(ctx, page, q), err
 	}
@@ -167,9 +168,12 @@ func (r *reader) nameAndTopicFor(ctx context.Context, m missing, page history.Pa
 	}}}, nil
 }
 
+// snapshotTimeout is how long a region may take to begin a snapshot.
+const snapshotTimeout = time.Minute
+
 // requestSnapshot asks the other region for the snapshot of a conversation.
 func (r *reader) requestSnapshot(ctx context.Context, conv event.Conv) (*logpb.ConversationSnapshot, error) {
-	ctx, cancel := progress.WithTimeout(ctx, pageTimeout)
+	ctx, cancel := progress.WithTimeout(ctx, snapshotTimeout)
 	defer cancel()
 
 	request := &linkpb.IntroduceRequest{Conv: conv[:], Region: r.region.Name(), Zones: r.zones}

@@ -12,7 +12,7 @@ import (
 )
 
 // FillGaps fetches the events of a conversation that this region has recorded as lost, as far as some other regions
-// have them. It implements removal.Remote.
+// have them. It implements peers.Links.
 func (l *Links) FillGaps(ctx context.Context, conv event.Conv, sources ...string) error {
 	l.mu.Lock()
 	own := l.region

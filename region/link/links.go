@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region"
-	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/internal/routing"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/peers"
@@ -62,7 +61,7 @@ type Links struct {
 	unlinked   []string            // configured regions that were removed as lost; guarded by setting
 }
 
-var _ region.OtherRegions = (*Links)(nil)
+var _ peers.Links = (*Links)(nil)
 
 // New returns the links of a region. They accept requests at once. Follow starts the replication.
 func New(cfg Config) (*Links, error) {
@@ -286,65 +285,14 @@ func (l *Links) peer(name string) (*peer, error) {
 	return nil, fmt.Errorf("%w: no link to region %q is configured", shard.ErrUnavailable, name)
 }
 
-// Home implements homes.Remote.
-func (l *Links) Home(ctx context.Context, user string, lost map[string]string) (string, error) {
-	peers := slices.DeleteFunc(l.sortedPeers(), func(p *peer) bool { return lost[p.name] != "" })
-	ask := func(ctx context.Context, p *peer) (string, error) {
-		return p.home(ctx, &linkpb.HomeRequest{User: user})
-	}
-
-	var errs []error
-	areAway := true // each region that did not answer has been unreachable for AwayAfter
-	for _, a := range fanout.Stream(ctx, askTimeout, peers, ask) {
-		if a.Value != "" {
-			return a.Value, nil
-		}
-		if a.Err != nil {
-			errs = append(errs, a.Err)
-			areAway = areAway && a.From.isAway(l.cfg.AwayAfter)
-		}
-	}
-
-	if len(errs) > 0 && areAway {
-		return "", fmt.Errorf("%w: %w", homes.ErrAway, errors.Join(errs...))
-	}
-	return "", errors.Join(errs...)
-}
-
-// AssignHome implements homes.Remote. The first region by name assigns homes. The caller has called Home before, which
-// needs all regions, so relying on that one region adds no new dependency.
-func (l *Links) AssignHome(ctx context.Context, ownName, user, home string, lost map[string]string) (string, error) {
-	var first *peer
-	for _, p := range l.allPeers() {
-		if p.name < ownName && lost[p.name] == "" && (first == nil || p.name < first.name) {
-			first = p
-		}
-	}
-	if first == nil {
-		return "", nil
-	}
-
-	return first.home(ctx, &linkpb.HomeRequest{User: user, Assign: home})
+// IsAway implements peers.Links.
+func (l *Links) IsAway(region string) bool {
+	p := l.allPeers()[region]
+	return p != nil && p.isAway(l.cfg.AwayAfter)
 }
 
 // Names implements peers.Links.
 func (l *Links) Names() []string { return slices.Sorted(maps.Keys(l.allPeers())) }
-
-// Erase implements accounts.Remote.
-func (l *Links) Erase(ctx context.Context, name, user string, onlyCount bool) (int, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return 0, err
-	}
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return 0, err
-	}
-	defer cancel()
-
-	reply, err := p.client.Erase(ctx, &linkpb.EraseRequest{User: user, OnlyCount: onlyCount})
-	return int(reply.GetEvents()), p.fromStatus(err)
-}
 
 // LastRows implements peers.Links.
 func (l *Links) LastRows(ctx context.Context, name string) ([]uint64, error) {
@@ -387,14 +335,4 @@ func (l *Links) Info(name string) peers.Info {
 	info.ReroutedAt = reroutedAt
 	info.RoundTrip = p.roundTrip
 	return info
-}
-
-func (p *peer) home(ctx context.Context, q *linkpb.HomeRequest) (string, error) {
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return "", err
-	}
-	defer cancel()
-	reply, err := p.client.Home(ctx, q)
-	return reply.GetHome(), p.fromStatus(err)
 }

@@ -42,8 +42,7 @@ type peer struct {
 
 	onIncident func(slo.Incident, time.Duration) (ended func()) // may be nil
 
-	failures  readFailures // of the shards that this node leads
-	backfills *pacer
+	failures readFailures // of the shards that this node leads
 
 	mu        sync.Mutex
 	relayConn *relayConn           // for the next relay; nil before the first one
@@ -67,7 +66,6 @@ func newPeer(name string, conn *routing.Router, l *Links) *peer {
 	p := &peer{
 		name:       name,
 		links:      l,
-		backfills:  newPacer(),
 		log:        cfg.Logger.With("link", name),
 		ctx:        conn.Context(),
 		now:        cfg.Now,
@@ -155,7 +153,7 @@ func (p *peer) keepGreeting() {
 // hasFailoverAtStake reports whether the region that sent a reply is this region's standby, uses this region as its
 // standby, or is serving another region's users.
 func (p *peer) hasFailoverAtStake(reply *linkpb.GreetReply) bool {
-	own, _ := p.ownRegion()
+	own := p.ownRegion()
 	return (own != "" && reply.GetStandby() == own) ||
 		slices.ContainsFunc(reply.GetFailovers(), func(f *logpb.Failover) bool {
 			return f.GetActive() || f.GetRegion() == own
@@ -202,7 +200,7 @@ func (p *peer) requestPositions(ctx context.Context) (*linkpb.GreetReply, error)
 func (p *peer) sendGreeting(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.GreetReply, error) {
 	sentAt := p.now()
 	silentSince := time.Now() // p.now may differ from time.Now, with which SilentSince is compared
-	q.Region, _ = p.ownRegion()
+	q.Region = p.ownRegion()
 	q.IsRemoved = p.isOwnLogRemoved()
 	reply, err := p.client.Greet(ctx, q)
 	if err != nil {

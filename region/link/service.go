@@ -11,7 +11,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/internal/util/clock"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -60,7 +59,7 @@ var _ linkpb.RegionServer = (*Service)(nil)
 // Register adds the service to a server.
 func Register(s *grpc.Server) *Service {
 	service := &Service{opened: make(chan struct{}), tunnels: routing.RegisterTunnelService(s)}
-	s.RegisterService(rpc.WithForwarding(linkpb.Region_ServiceDesc, "Page", "Search"), service)
+	linkpb.RegisterRegionServer(s, service)
 	return service
 }
 
@@ -79,18 +78,6 @@ func (s *Service) ready() error {
 	default:
 		return status.Error(codes.Unavailable, "this node is starting")
 	}
-}
-
-// cutOffTimeout is how long a lookup may take on a node that is cut off: enough for the shards that it still reaches.
-const cutOffTimeout = 40 * time.Millisecond
-
-// boundLookup returns the context for a read that another region's user waits for. A node that already knows that it
-// can't reach a leader doesn't wait for an election.
-func (s *Service) boundLookup(ctx context.Context) (context.Context, context.CancelFunc) {
-	if s.IsCutOff != nil && s.IsCutOff() {
-		return context.WithTimeout(ctx, cutOffTimeout)
-	}
-	return ctx, func() {}
 }
 
 // Read implements the gRPC service. It streams the rows of a shard to another region.
@@ -171,26 +158,12 @@ func (s *Service) nextHeartbeat() time.Time {
 	return time.Now().Add(clock.UntilTick(sparseHeartbeat) - 100*time.Millisecond) // a timer may be early
 }
 
-// shard returns the shard in a request. The other region must have the same number of shards.
-func (s *Service) shard(q interface {
-	GetRegion() string
-	GetShard() uint32
-	GetShards() uint32
-},
-) (shard.Shard, error) {
-	shards := s.region.Shards()
-	if int(q.GetShards()) != len(shards) || int(q.GetShard()) >= len(shards) {
-		return shard.Shard{}, status.Errorf(codes.FailedPrecondition,
-			"the commit log of %s has %d shards, but %s has %d: want the same number",
-			s.region.Name(), len(shards), q.GetRegion(), q.GetShards())
-	}
-	if err := event.CheckRegion(q.GetRegion()); err != nil {
-		return shard.Shard{}, status.Error(codes.InvalidArgument, err.Error())
-	}
-	return shards[q.GetShard()], nil
+// shard returns the shard in a request.
+func (s *Service) shard(q shard.RegionRequest) (shard.Shard, error) {
+	return shard.Set(s.region.Shards()).Requested(s.region.Name(), q)
 }
 
-// toStatus converts an error to a gRPC status, which peer.fromStatus converts back.
+// toStatus is shard.ToStatus, except that a node that is unavailable looks unreachable.
 func toStatus(err error) error {
 	if errors.Is(err, shard.ErrUnavailable) {
 		return status.Error(codes.Unavailable, err.Error()) // a reader then tries another node
@@ -257,32 +230,6 @@ func (s *Service) Greet(ctx context.Context, q *linkpb.GreetRequest) (*linkpb.Gr
 	return reply, nil
 }
 
-// Home implements the gRPC service. It returns the home of a user, or assigns one.
-func (s *Service) Home(ctx context.Context, q *linkpb.HomeRequest) (*linkpb.HomeReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
-
-	if q.GetAssign() != "" {
-		home, err := s.region.Homes.AssignHome(ctx, q.GetUser(), q.GetAssign())
-		return &linkpb.HomeReply{Home: home}, toStatus(err)
-	}
-
-	ctx, cancel := s.boundLookup(ctx)
-	defer cancel()
-	home, err := s.region.UserShard(q.GetUser()).Home(ctx, q.GetUser())
-	return &linkpb.HomeReply{Home: home}, toStatus(err)
-}
-
-// Erase implements the gRPC service with accounts.Eraser.EraseLocal.
-func (s *Service) Erase(ctx context.Context, q *linkpb.EraseRequest) (*linkpb.EraseReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
-	n, err := s.region.Eraser.EraseLocal(ctx, q.GetUser(), q.GetOnlyCount())
-	return &linkpb.EraseReply{Events: uint64(n)}, toStatus(err)
-}
-
 // Introduce implements the gRPC service. It returns the snapshot with which another region starts a replica.
 func (s *Service) Introduce(ctx context.Context, q *linkpb.IntroduceRequest) (*logpb.ConversationSnapshot, error) {
 	if err := s.ready(); err != nil {
@@ -301,8 +248,8 @@ func (s *Service) Introduce(ctx context.Context, q *linkpb.IntroduceRequest) (*l
 		return nil, toStatus(err)
 	}
 
-	if err := s.checkRequester(ctx, q, conv); err != nil {
-		return nil, err
+	if err := s.region.Zones.CheckRequester(ctx, q, conv); err != nil {
+		return nil, toStatus(err)
 	}
 	return snapshot, nil
 }

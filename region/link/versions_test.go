@@ -21,7 +21,7 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// versionedRegion is eu-west with an entry version. Every user is at home there, and its log is new to each reader.
+// versionedRegion is eu-west with an entry version. Its log is new to each reader.
 type versionedRegion struct {
 	linkpb.UnimplementedRegionServer
 
@@ -31,10 +31,6 @@ type versionedRegion struct {
 
 func (r *versionedRegion) Greet(context.Context, *linkpb.GreetRequest) (*linkpb.GreetReply, error) {
 	return &linkpb.GreetReply{Region: eu, Version: r.version.Load()}, nil
-}
-
-func (*versionedRegion) Home(context.Context, *linkpb.HomeRequest) (*linkpb.HomeReply, error) {
-	return &linkpb.HomeReply{Home: eu}, nil
 }
 
 func (*versionedRegion) Read(_ *linkpb.ReadRequest, stream grpc.ServerStreamingServer[linkpb.Rows]) error {
@@ -85,7 +81,9 @@ func TestTooOldRegionIsOnlyGreetedUntilItIsUpgraded(t *testing.T) {
 		links.Follow(region.New(us, log.Set, links), log.Leads)
 
 		time.Sleep(time.Minute) // virtual time
-		_, err = links.Home(t.Context(), "ann", map[string]string{ap: us})
+		conn, err := links.Conn(eu)
+		require.NoError(t, err)
+		_, err = linkpb.NewRegionClient(conn).Greet(t.Context(), &linkpb.GreetRequest{})
 		require.ErrorIs(t, err, shard.ErrUnavailable)
 		require.False(t, old.compared.Load())
 		require.ErrorContains(t, links.Statuses(t.Context())[1].Err, "region eu-west is too old")
@@ -94,9 +92,8 @@ func TestTooOldRegionIsOnlyGreetedUntilItIsUpgraded(t *testing.T) {
 
 		old.version.Store(state.MinVersion)
 		time.Sleep(time.Minute) // virtual time
-		home, err := links.Home(t.Context(), "ann", map[string]string{ap: us})
+		_, err = linkpb.NewRegionClient(conn).Greet(t.Context(), &linkpb.GreetRequest{})
 		require.NoError(t, err)
-		require.Equal(t, eu, home)
 		require.True(t, old.compared.Load())
 	})
 }

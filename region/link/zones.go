@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/feature"
 	"github.com/parley-chat/parley/region/internal/zones"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // Each request for a conversation's data names the zones that the requesting region holds. The answer includes a pinned
@@ -18,31 +17,9 @@ import (
 // reconciles, and gets what was left out. One that has left a room's zone still learns which events were deleted.
 // Requests that can bring a new room also name where the region's storage may be: see zones.Zones.Holdings.
 
-// requester is a request that names its region, and the zones that the requesting region holds.
-type requester interface {
-	GetRegion() string
-	GetZones() []string
-}
-
-// maySend reports whether the data of a conversation may be sent to a region.
-func (s *Service) maySend(ctx context.Context, to requester, conv event.Conv) (bool, error) {
-	zone, err := s.region.Zones.ZoneOf(ctx, conv)
-	return err == nil && zones.MayStore(to.GetRegion(), to.GetZones(), zone), err
-}
-
-// checkRequester returns a gRPC status if the data of a conversation may not be sent to a region. The caller may
-// succeed later, when it holds the zone.
-func (s *Service) checkRequester(ctx context.Context, to requester, conv event.Conv) error {
-	isAllowed, err := s.maySend(ctx, to, conv)
-	if err == nil && !isAllowed {
-		err = fmt.Errorf("%w: %s is pinned to a zone that %q is not in", shard.ErrUnavailable, conv, to.GetRegion())
-	}
-	return toStatus(err)
-}
-
 // itemsFor removes the items of pinned rooms that a region may not store. It changes the slice, but not the items.
 func (s *Service) itemsFor(
-	ctx context.Context, to requester, items []*logpb.ReplicationItem,
+	ctx context.Context, to zones.Requester, items []*logpb.ReplicationItem,
 ) ([]*logpb.ReplicationItem, error) {
 	allowed := items[:0]
 	for _, item := range items {
@@ -59,14 +36,14 @@ func (s *Service) itemsFor(
 
 // itemFor returns the part of an item that a region may store, or nil.
 func (s *Service) itemFor(
-	ctx context.Context, to requester, item *logpb.ReplicationItem,
+	ctx context.Context, to zones.Requester, item *logpb.ReplicationItem,
 ) (*logpb.ReplicationItem, error) {
 	if item.GetEnvelope() != nil {
 		return state.FilterRecord(item, func(room event.Conv, zone *logpb.Zone) (bool, error) {
 			if zone != nil {
 				return zones.MayStore(to.GetRegion(), to.GetZones(), zone), nil
 			}
-			return s.maySend(ctx, to, room)
+			return s.region.Zones.MaySend(ctx, to, room)
 		})
 	}
 
@@ -124,13 +101,12 @@ func (r *reader) mayStore(room event.Conv, zone *logpb.Zone) (bool, error) {
 	return !room.IsPinned() || len(r.zones) > 0, nil
 }
 
-// ownRegion returns this region's name and zones for a request. Both are empty before follow.
-func (p *peer) ownRegion() (name string, zones []string) {
+// ownRegion returns this region's name for a request, or "" before follow.
+func (p *peer) ownRegion() string {
 	p.mu.Lock()
-	own := p.own
-	p.mu.Unlock()
-	if own == nil {
-		return "", nil
+	defer p.mu.Unlock()
+	if p.own == nil {
+		return ""
 	}
-	return own.Name(), own.Zones.Names()
+	return p.own.Name()
 }

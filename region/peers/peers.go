@@ -2,12 +2,17 @@ package peers
 
 import (
 	"context"
+	"fmt"
 	"sync/atomic"
 	"time"
+
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -24,6 +29,15 @@ type Links interface {
 	// Unreachable asks all regions for their entry version. It returns an error for each one that doesn't answer for
 	// all of its shards, or is too old.
 	Unreachable(ctx context.Context) map[string]error
+	// IsAway reports whether a region has been down for so long that new users are registered without asking it.
+	IsAway(region string) bool
+	// Conn returns a connection to any node of a region, for a Caller.
+	Conn(region string) (grpc.ClientConnInterface, error)
+
+	// FillGaps fetches the events of a conversation that this region has recorded as lost, if the sources have them.
+	FillGaps(ctx context.Context, conv event.Conv, sources ...string) error
+	// CopyNames merges the accounts, profiles and bindings of a region's shard into this region's.
+	CopyNames(ctx context.Context, region string, shard int) error
 }
 
 // Info is what another region last sent about itself.
@@ -72,11 +86,21 @@ func New(name string, shards shard.Set, links Links) *Peers {
 	return &Peers{Links: links, name: name, shards: shards}
 }
 
-// noLinks names no region, so it never receives a request.
+// OwnRegion returns the name of this region.
+func (p *Peers) OwnRegion() string { return p.name }
+
+// Caller returns this region as a sender of calls.
+func (p *Peers) Caller() regioncall.Caller { return regioncall.NewCaller(p.name, p.Conn, p.All) }
+
+// noLinks names no region.
 type noLinks struct{ Links }
 
 func (noLinks) Names() []string  { return nil }
 func (noLinks) Info(string) Info { return Info{} }
+
+func (noLinks) Conn(region string) (grpc.ClientConnInterface, error) {
+	return nil, fmt.Errorf("%w: no link to region %q is configured", shard.ErrUnavailable, region)
+}
 
 // IsStandalone reports whether this region was created without Links, and thus never has peers.
 func (p *Peers) IsStandalone() bool {

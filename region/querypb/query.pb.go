@@ -77,7 +77,7 @@ func (x InventoryQuery_Part) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use InventoryQuery_Part.Descriptor instead.
 func (InventoryQuery_Part) EnumDescriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{3, 0}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{4, 0}
 }
 
 type RemovalRequest_Step int32
@@ -135,7 +135,7 @@ func (x RemovalRequest_Step) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use RemovalRequest_Step.Descriptor instead.
 func (RemovalRequest_Step) EnumDescriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{7, 0}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{8, 0}
 }
 
 type AskRequest struct {
@@ -203,8 +203,7 @@ type AskRequest struct {
 	//	*AskRequest_Placement
 	//	*AskRequest_KeysInUse
 	//	*AskRequest_Gathered
-	//	*AskRequest_Unfinished
-	//	*AskRequest_Gone
+	//	*AskRequest_Named
 	Of            isAskRequest_Of `protobuf_oneof:"of"`
 	Member        string          `protobuf:"bytes,60,opt,name=member,proto3" json:"member,omitempty"`   // the user on whose behalf a conversation, its members or a page are read: they must be a member
 	Reader        string          `protobuf:"bytes,4200,opt,name=reader,proto3" json:"reader,omitempty"` // the user whose client has requested a bulk query, which then waits for its turn
@@ -796,19 +795,10 @@ func (x *AskRequest) GetGathered() *GatheredQuery {
 	return nil
 }
 
-func (x *AskRequest) GetUnfinished() string {
+func (x *AskRequest) GetNamed() *NamedQuery {
 	if x != nil {
-		if x, ok := x.Of.(*AskRequest_Unfinished); ok {
-			return x.Unfinished
-		}
-	}
-	return ""
-}
-
-func (x *AskRequest) GetGone() *GoneQuery {
-	if x != nil {
-		if x, ok := x.Of.(*AskRequest_Gone); ok {
-			return x.Gone
+		if x, ok := x.Of.(*AskRequest_Named); ok {
+			return x.Named
 		}
 	}
 	return nil
@@ -1072,12 +1062,8 @@ type AskRequest_Gathered struct {
 	Gathered *GatheredQuery `protobuf:"bytes,4800,opt,name=gathered,proto3,oneof"`
 }
 
-type AskRequest_Unfinished struct {
-	Unfinished string `protobuf:"bytes,5000,opt,name=unfinished,proto3,oneof"` // the user after whom the page of erasures begins
-}
-
-type AskRequest_Gone struct {
-	Gone *GoneQuery `protobuf:"bytes,5001,opt,name=gone,proto3,oneof"`
+type AskRequest_Named struct {
+	Named *NamedQuery `protobuf:"bytes,5000,opt,name=named,proto3,oneof"` // add no more fields: see shard.declare
 }
 
 func (*AskRequest_LastRow) isAskRequest_Of() {}
@@ -1200,9 +1186,60 @@ func (*AskRequest_KeysInUse) isAskRequest_Of() {}
 
 func (*AskRequest_Gathered) isAskRequest_Of() {}
 
-func (*AskRequest_Unfinished) isAskRequest_Of() {}
+func (*AskRequest_Named) isAskRequest_Of() {}
 
-func (*AskRequest_Gone) isAskRequest_Of() {}
+// NamedQuery carries a query that has messages of its own.
+type NamedQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Name          string                 `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	Arguments     []byte                 `protobuf:"bytes,2,opt,name=arguments,proto3" json:"arguments,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *NamedQuery) Reset() {
+	*x = NamedQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *NamedQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*NamedQuery) ProtoMessage() {}
+
+func (x *NamedQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use NamedQuery.ProtoReflect.Descriptor instead.
+func (*NamedQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *NamedQuery) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *NamedQuery) GetArguments() []byte {
+	if x != nil {
+		return x.Arguments
+	}
+	return nil
+}
 
 // GatheredQuery has several queries, which the leader answers from one snapshot of its state.
 type GatheredQuery struct {
@@ -1214,7 +1251,7 @@ type GatheredQuery struct {
 
 func (x *GatheredQuery) Reset() {
 	*x = GatheredQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[1]
+	mi := &file_region_querypb_query_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1226,7 +1263,7 @@ func (x *GatheredQuery) String() string {
 func (*GatheredQuery) ProtoMessage() {}
 
 func (x *GatheredQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[1]
+	mi := &file_region_querypb_query_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1239,7 +1276,7 @@ func (x *GatheredQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GatheredQuery.ProtoReflect.Descriptor instead.
 func (*GatheredQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{1}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *GatheredQuery) GetQueries() []*AskRequest {
@@ -1265,7 +1302,7 @@ type SearchQuery struct {
 
 func (x *SearchQuery) Reset() {
 	*x = SearchQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1314,7 @@ func (x *SearchQuery) String() string {
 func (*SearchQuery) ProtoMessage() {}
 
 func (x *SearchQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[2]
+	mi := &file_region_querypb_query_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1290,7 +1327,7 @@ func (x *SearchQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SearchQuery.ProtoReflect.Descriptor instead.
 func (*SearchQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{2}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SearchQuery) GetUser() string {
@@ -1356,7 +1393,7 @@ type InventoryQuery struct {
 
 func (x *InventoryQuery) Reset() {
 	*x = InventoryQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1368,7 +1405,7 @@ func (x *InventoryQuery) String() string {
 func (*InventoryQuery) ProtoMessage() {}
 
 func (x *InventoryQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[3]
+	mi := &file_region_querypb_query_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1381,7 +1418,7 @@ func (x *InventoryQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InventoryQuery.ProtoReflect.Descriptor instead.
 func (*InventoryQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{3}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *InventoryQuery) GetPart() InventoryQuery_Part {
@@ -1435,7 +1472,7 @@ type Inventory struct {
 
 func (x *Inventory) Reset() {
 	*x = Inventory{}
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1447,7 +1484,7 @@ func (x *Inventory) String() string {
 func (*Inventory) ProtoMessage() {}
 
 func (x *Inventory) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[4]
+	mi := &file_region_querypb_query_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1460,7 +1497,7 @@ func (x *Inventory) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Inventory.ProtoReflect.Descriptor instead.
 func (*Inventory) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{4}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Inventory) GetConversations() []*View {
@@ -1516,7 +1553,7 @@ type LostCount struct {
 
 func (x *LostCount) Reset() {
 	*x = LostCount{}
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1528,7 +1565,7 @@ func (x *LostCount) String() string {
 func (*LostCount) ProtoMessage() {}
 
 func (x *LostCount) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[5]
+	mi := &file_region_querypb_query_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1541,7 +1578,7 @@ func (x *LostCount) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LostCount.ProtoReflect.Descriptor instead.
 func (*LostCount) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{5}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *LostCount) GetConv() []byte {
@@ -1570,7 +1607,7 @@ type PinnedMember struct {
 
 func (x *PinnedMember) Reset() {
 	*x = PinnedMember{}
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1582,7 +1619,7 @@ func (x *PinnedMember) String() string {
 func (*PinnedMember) ProtoMessage() {}
 
 func (x *PinnedMember) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[6]
+	mi := &file_region_querypb_query_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1595,7 +1632,7 @@ func (x *PinnedMember) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PinnedMember.ProtoReflect.Descriptor instead.
 func (*PinnedMember) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{6}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *PinnedMember) GetUser() string {
@@ -1633,7 +1670,7 @@ type RemovalRequest struct {
 
 func (x *RemovalRequest) Reset() {
 	*x = RemovalRequest{}
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1645,7 +1682,7 @@ func (x *RemovalRequest) String() string {
 func (*RemovalRequest) ProtoMessage() {}
 
 func (x *RemovalRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[7]
+	mi := &file_region_querypb_query_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1658,7 +1695,7 @@ func (x *RemovalRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalRequest.ProtoReflect.Descriptor instead.
 func (*RemovalRequest) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{7}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RemovalRequest) GetStep() RemovalRequest_Step {
@@ -1713,7 +1750,7 @@ type RemovalReply struct {
 
 func (x *RemovalReply) Reset() {
 	*x = RemovalReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1725,7 +1762,7 @@ func (x *RemovalReply) String() string {
 func (*RemovalReply) ProtoMessage() {}
 
 func (x *RemovalReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[8]
+	mi := &file_region_querypb_query_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1738,7 +1775,7 @@ func (x *RemovalReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemovalReply.ProtoReflect.Descriptor instead.
 func (*RemovalReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{8}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *RemovalReply) GetStandby() string {
@@ -1815,7 +1852,7 @@ type ForwardedQuery struct {
 
 func (x *ForwardedQuery) Reset() {
 	*x = ForwardedQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1827,7 +1864,7 @@ func (x *ForwardedQuery) String() string {
 func (*ForwardedQuery) ProtoMessage() {}
 
 func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[9]
+	mi := &file_region_querypb_query_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1840,7 +1877,7 @@ func (x *ForwardedQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForwardedQuery.ProtoReflect.Descriptor instead.
 func (*ForwardedQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{9}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *ForwardedQuery) GetAuthor() string {
@@ -1870,7 +1907,7 @@ type FilesQuery struct {
 
 func (x *FilesQuery) Reset() {
 	*x = FilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1882,7 +1919,7 @@ func (x *FilesQuery) String() string {
 func (*FilesQuery) ProtoMessage() {}
 
 func (x *FilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[10]
+	mi := &file_region_querypb_query_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1895,7 +1932,7 @@ func (x *FilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FilesQuery.ProtoReflect.Descriptor instead.
 func (*FilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{10}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *FilesQuery) GetIds() []string {
@@ -1930,7 +1967,7 @@ type NotificationsQuery struct {
 
 func (x *NotificationsQuery) Reset() {
 	*x = NotificationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1942,7 +1979,7 @@ func (x *NotificationsQuery) String() string {
 func (*NotificationsQuery) ProtoMessage() {}
 
 func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[11]
+	mi := &file_region_querypb_query_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1955,7 +1992,7 @@ func (x *NotificationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NotificationsQuery.ProtoReflect.Descriptor instead.
 func (*NotificationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{11}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *NotificationsQuery) GetUsers() []string {
@@ -1985,7 +2022,7 @@ type ProfilesQuery struct {
 
 func (x *ProfilesQuery) Reset() {
 	*x = ProfilesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1997,7 +2034,7 @@ func (x *ProfilesQuery) String() string {
 func (*ProfilesQuery) ProtoMessage() {}
 
 func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[12]
+	mi := &file_region_querypb_query_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2010,7 +2047,7 @@ func (x *ProfilesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ProfilesQuery.ProtoReflect.Descriptor instead.
 func (*ProfilesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{12}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ProfilesQuery) GetUsers() []string {
@@ -2052,7 +2089,7 @@ type ContactsQuery struct {
 
 func (x *ContactsQuery) Reset() {
 	*x = ContactsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2064,7 +2101,7 @@ func (x *ContactsQuery) String() string {
 func (*ContactsQuery) ProtoMessage() {}
 
 func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[13]
+	mi := &file_region_querypb_query_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2077,7 +2114,7 @@ func (x *ContactsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ContactsQuery.ProtoReflect.Descriptor instead.
 func (*ContactsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{13}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ContactsQuery) GetUser() string {
@@ -2105,7 +2142,7 @@ type BlocksQuery struct {
 
 func (x *BlocksQuery) Reset() {
 	*x = BlocksQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2117,7 +2154,7 @@ func (x *BlocksQuery) String() string {
 func (*BlocksQuery) ProtoMessage() {}
 
 func (x *BlocksQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[14]
+	mi := &file_region_querypb_query_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2130,7 +2167,7 @@ func (x *BlocksQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use BlocksQuery.ProtoReflect.Descriptor instead.
 func (*BlocksQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{14}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *BlocksQuery) GetBy() string {
@@ -2158,7 +2195,7 @@ type Block struct {
 
 func (x *Block) Reset() {
 	*x = Block{}
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2170,7 +2207,7 @@ func (x *Block) String() string {
 func (*Block) ProtoMessage() {}
 
 func (x *Block) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[15]
+	mi := &file_region_querypb_query_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2183,7 +2220,7 @@ func (x *Block) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Block.ProtoReflect.Descriptor instead.
 func (*Block) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{15}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Block) GetBy() string {
@@ -2212,7 +2249,7 @@ type JoinedConversationsQuery struct {
 
 func (x *JoinedConversationsQuery) Reset() {
 	*x = JoinedConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2224,7 +2261,7 @@ func (x *JoinedConversationsQuery) String() string {
 func (*JoinedConversationsQuery) ProtoMessage() {}
 
 func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[16]
+	mi := &file_region_querypb_query_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2237,7 +2274,7 @@ func (x *JoinedConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use JoinedConversationsQuery.ProtoReflect.Descriptor instead.
 func (*JoinedConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{16}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *JoinedConversationsQuery) GetUser() string {
@@ -2272,7 +2309,7 @@ type UnfinishedMovesQuery struct {
 
 func (x *UnfinishedMovesQuery) Reset() {
 	*x = UnfinishedMovesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2284,7 +2321,7 @@ func (x *UnfinishedMovesQuery) String() string {
 func (*UnfinishedMovesQuery) ProtoMessage() {}
 
 func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[17]
+	mi := &file_region_querypb_query_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2297,7 +2334,7 @@ func (x *UnfinishedMovesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnfinishedMovesQuery.ProtoReflect.Descriptor instead.
 func (*UnfinishedMovesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{17}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *UnfinishedMovesQuery) GetBefore() int64 {
@@ -2324,7 +2361,7 @@ type UserHomesQuery struct {
 
 func (x *UserHomesQuery) Reset() {
 	*x = UserHomesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2336,7 +2373,7 @@ func (x *UserHomesQuery) String() string {
 func (*UserHomesQuery) ProtoMessage() {}
 
 func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[18]
+	mi := &file_region_querypb_query_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2349,7 +2386,7 @@ func (x *UserHomesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UserHomesQuery.ProtoReflect.Descriptor instead.
 func (*UserHomesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{18}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *UserHomesQuery) GetAfter() string {
@@ -2376,7 +2413,7 @@ type ReadMarkQuery struct {
 
 func (x *ReadMarkQuery) Reset() {
 	*x = ReadMarkQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2388,7 +2425,7 @@ func (x *ReadMarkQuery) String() string {
 func (*ReadMarkQuery) ProtoMessage() {}
 
 func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[19]
+	mi := &file_region_querypb_query_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2401,7 +2438,7 @@ func (x *ReadMarkQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadMarkQuery.ProtoReflect.Descriptor instead.
 func (*ReadMarkQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{19}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *ReadMarkQuery) GetConv() []byte {
@@ -2429,7 +2466,7 @@ type MembershipQuery struct {
 
 func (x *MembershipQuery) Reset() {
 	*x = MembershipQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2441,7 +2478,7 @@ func (x *MembershipQuery) String() string {
 func (*MembershipQuery) ProtoMessage() {}
 
 func (x *MembershipQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[20]
+	mi := &file_region_querypb_query_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2454,7 +2491,7 @@ func (x *MembershipQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembershipQuery.ProtoReflect.Descriptor instead.
 func (*MembershipQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{20}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *MembershipQuery) GetUser() string {
@@ -2481,7 +2518,7 @@ type ReconcileQuery struct {
 
 func (x *ReconcileQuery) Reset() {
 	*x = ReconcileQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2493,7 +2530,7 @@ func (x *ReconcileQuery) String() string {
 func (*ReconcileQuery) ProtoMessage() {}
 
 func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[21]
+	mi := &file_region_querypb_query_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2506,7 +2543,7 @@ func (x *ReconcileQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileQuery.ProtoReflect.Descriptor instead.
 func (*ReconcileQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{21}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *ReconcileQuery) GetRegion() string {
@@ -2535,7 +2572,7 @@ type ChangesQuery struct {
 
 func (x *ChangesQuery) Reset() {
 	*x = ChangesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2547,7 +2584,7 @@ func (x *ChangesQuery) String() string {
 func (*ChangesQuery) ProtoMessage() {}
 
 func (x *ChangesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[22]
+	mi := &file_region_querypb_query_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2560,7 +2597,7 @@ func (x *ChangesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ChangesQuery.ProtoReflect.Descriptor instead.
 func (*ChangesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{22}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *ChangesQuery) GetConv() []byte {
@@ -2595,7 +2632,7 @@ type MessagesQuery struct {
 
 func (x *MessagesQuery) Reset() {
 	*x = MessagesQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2607,7 +2644,7 @@ func (x *MessagesQuery) String() string {
 func (*MessagesQuery) ProtoMessage() {}
 
 func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[23]
+	mi := &file_region_querypb_query_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2620,7 +2657,7 @@ func (x *MessagesQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MessagesQuery.ProtoReflect.Descriptor instead.
 func (*MessagesQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{23}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *MessagesQuery) GetConv() []byte {
@@ -2648,7 +2685,7 @@ type EventQuery struct {
 
 func (x *EventQuery) Reset() {
 	*x = EventQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2660,7 +2697,7 @@ func (x *EventQuery) String() string {
 func (*EventQuery) ProtoMessage() {}
 
 func (x *EventQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[24]
+	mi := &file_region_querypb_query_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2673,7 +2710,7 @@ func (x *EventQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EventQuery.ProtoReflect.Descriptor instead.
 func (*EventQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{24}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *EventQuery) GetConv() []byte {
@@ -2708,7 +2745,7 @@ type ConversationsQuery struct {
 
 func (x *ConversationsQuery) Reset() {
 	*x = ConversationsQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2720,7 +2757,7 @@ func (x *ConversationsQuery) String() string {
 func (*ConversationsQuery) ProtoMessage() {}
 
 func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[25]
+	mi := &file_region_querypb_query_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2733,7 +2770,7 @@ func (x *ConversationsQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConversationsQuery.ProtoReflect.Descriptor instead.
 func (*ConversationsQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{25}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *ConversationsQuery) GetUser() string {
@@ -2770,7 +2807,7 @@ type MembersQuery struct {
 
 func (x *MembersQuery) Reset() {
 	*x = MembersQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2782,7 +2819,7 @@ func (x *MembersQuery) String() string {
 func (*MembersQuery) ProtoMessage() {}
 
 func (x *MembersQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[26]
+	mi := &file_region_querypb_query_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2795,7 +2832,7 @@ func (x *MembersQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MembersQuery.ProtoReflect.Descriptor instead.
 func (*MembersQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{26}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *MembersQuery) GetConv() []byte {
@@ -2856,7 +2893,7 @@ type PageQuery struct {
 
 func (x *PageQuery) Reset() {
 	*x = PageQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2868,7 +2905,7 @@ func (x *PageQuery) String() string {
 func (*PageQuery) ProtoMessage() {}
 
 func (x *PageQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[27]
+	mi := &file_region_querypb_query_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2881,7 +2918,7 @@ func (x *PageQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PageQuery.ProtoReflect.Descriptor instead.
 func (*PageQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{27}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *PageQuery) GetConv() []byte {
@@ -3052,15 +3089,14 @@ type AskReply struct {
 	Placement            *logpb.Placement              `protobuf:"bytes,1100,opt,name=placement,proto3" json:"placement,omitempty"`
 	KeysInUse            *logpb.KeysInUse              `protobuf:"bytes,1900,opt,name=keys_in_use,json=keysInUse,proto3" json:"keys_in_use,omitempty"`
 	BusyRetryMs          int64                         `protobuf:"varint,4200,opt,name=busy_retry_ms,json=busyRetryMs,proto3" json:"busy_retry_ms,omitempty"` // if set, a query with a reader got no turn, and may be repeated after this time
-	Unfinished           *logpb.Unfinished             `protobuf:"bytes,5000,opt,name=unfinished,proto3" json:"unfinished,omitempty"`
-	Gone                 []bool                        `protobuf:"varint,5001,rep,packed,name=gone,proto3" json:"gone,omitempty"`
+	Named                []byte                        `protobuf:"bytes,5000,opt,name=named,proto3" json:"named,omitempty"`                                   // the result of a NamedQuery
 	unknownFields        protoimpl.UnknownFields
 	sizeCache            protoimpl.SizeCache
 }
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3072,7 +3108,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[28]
+	mi := &file_region_querypb_query_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3085,7 +3121,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{28}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *AskReply) GetGathered() []*AskReply {
@@ -3515,16 +3551,9 @@ func (x *AskReply) GetBusyRetryMs() int64 {
 	return 0
 }
 
-func (x *AskReply) GetUnfinished() *logpb.Unfinished {
+func (x *AskReply) GetNamed() []byte {
 	if x != nil {
-		return x.Unfinished
-	}
-	return nil
-}
-
-func (x *AskReply) GetGone() []bool {
-	if x != nil {
-		return x.Gone
+		return x.Named
 	}
 	return nil
 }
@@ -3546,7 +3575,7 @@ type Found struct {
 
 func (x *Found) Reset() {
 	*x = Found{}
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3558,7 +3587,7 @@ func (x *Found) String() string {
 func (*Found) ProtoMessage() {}
 
 func (x *Found) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[29]
+	mi := &file_region_querypb_query_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3571,7 +3600,7 @@ func (x *Found) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Found.ProtoReflect.Descriptor instead.
 func (*Found) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{29}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *Found) GetMessages() []*FoundMessage {
@@ -3641,7 +3670,7 @@ type EarlierMessages struct {
 
 func (x *EarlierMessages) Reset() {
 	*x = EarlierMessages{}
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3653,7 +3682,7 @@ func (x *EarlierMessages) String() string {
 func (*EarlierMessages) ProtoMessage() {}
 
 func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[30]
+	mi := &file_region_querypb_query_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3666,7 +3695,7 @@ func (x *EarlierMessages) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EarlierMessages.ProtoReflect.Descriptor instead.
 func (*EarlierMessages) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{30}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *EarlierMessages) GetRegion() string {
@@ -3694,7 +3723,7 @@ type FoundMessage struct {
 
 func (x *FoundMessage) Reset() {
 	*x = FoundMessage{}
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3706,7 +3735,7 @@ func (x *FoundMessage) String() string {
 func (*FoundMessage) ProtoMessage() {}
 
 func (x *FoundMessage) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[31]
+	mi := &file_region_querypb_query_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3719,7 +3748,7 @@ func (x *FoundMessage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FoundMessage.ProtoReflect.Descriptor instead.
 func (*FoundMessage) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{31}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *FoundMessage) GetMessage() *logpb.Event {
@@ -3756,7 +3785,7 @@ type Contact struct {
 
 func (x *Contact) Reset() {
 	*x = Contact{}
-	mi := &file_region_querypb_query_proto_msgTypes[32]
+	mi := &file_region_querypb_query_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3768,7 +3797,7 @@ func (x *Contact) String() string {
 func (*Contact) ProtoMessage() {}
 
 func (x *Contact) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[32]
+	mi := &file_region_querypb_query_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3781,7 +3810,7 @@ func (x *Contact) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Contact.ProtoReflect.Descriptor instead.
 func (*Contact) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{32}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *Contact) GetUser() string {
@@ -3858,7 +3887,7 @@ type View struct {
 
 func (x *View) Reset() {
 	*x = View{}
-	mi := &file_region_querypb_query_proto_msgTypes[33]
+	mi := &file_region_querypb_query_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3870,7 +3899,7 @@ func (x *View) String() string {
 func (*View) ProtoMessage() {}
 
 func (x *View) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[33]
+	mi := &file_region_querypb_query_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3883,7 +3912,7 @@ func (x *View) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use View.ProtoReflect.Descriptor instead.
 func (*View) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{33}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *View) GetId() []byte {
@@ -4169,7 +4198,7 @@ type Unread struct {
 
 func (x *Unread) Reset() {
 	*x = Unread{}
-	mi := &file_region_querypb_query_proto_msgTypes[34]
+	mi := &file_region_querypb_query_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4181,7 +4210,7 @@ func (x *Unread) String() string {
 func (*Unread) ProtoMessage() {}
 
 func (x *Unread) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[34]
+	mi := &file_region_querypb_query_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4194,7 +4223,7 @@ func (x *Unread) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Unread.ProtoReflect.Descriptor instead.
 func (*Unread) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{34}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *Unread) GetMessages() uint32 {
@@ -4264,7 +4293,7 @@ type EditedMentions struct {
 
 func (x *EditedMentions) Reset() {
 	*x = EditedMentions{}
-	mi := &file_region_querypb_query_proto_msgTypes[35]
+	mi := &file_region_querypb_query_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4276,7 +4305,7 @@ func (x *EditedMentions) String() string {
 func (*EditedMentions) ProtoMessage() {}
 
 func (x *EditedMentions) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[35]
+	mi := &file_region_querypb_query_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4289,7 +4318,7 @@ func (x *EditedMentions) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EditedMentions.ProtoReflect.Descriptor instead.
 func (*EditedMentions) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{35}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *EditedMentions) GetMentions() uint32 {
@@ -4316,7 +4345,7 @@ type GoneQuery struct {
 
 func (x *GoneQuery) Reset() {
 	*x = GoneQuery{}
-	mi := &file_region_querypb_query_proto_msgTypes[36]
+	mi := &file_region_querypb_query_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4328,7 +4357,7 @@ func (x *GoneQuery) String() string {
 func (*GoneQuery) ProtoMessage() {}
 
 func (x *GoneQuery) ProtoReflect() protoreflect.Message {
-	mi := &file_region_querypb_query_proto_msgTypes[36]
+	mi := &file_region_querypb_query_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4341,7 +4370,7 @@ func (x *GoneQuery) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GoneQuery.ProtoReflect.Descriptor instead.
 func (*GoneQuery) Descriptor() ([]byte, []int) {
-	return file_region_querypb_query_proto_rawDescGZIP(), []int{36}
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *GoneQuery) GetEvents() []*logpb.Event {
@@ -4351,11 +4380,101 @@ func (x *GoneQuery) GetEvents() []*logpb.Event {
 	return nil
 }
 
+// GoneReply has the answer for each event of a GoneQuery.
+type GoneReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Gone          []bool                 `protobuf:"varint,1,rep,packed,name=gone,proto3" json:"gone,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GoneReply) Reset() {
+	*x = GoneReply{}
+	mi := &file_region_querypb_query_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GoneReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GoneReply) ProtoMessage() {}
+
+func (x *GoneReply) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GoneReply.ProtoReflect.Descriptor instead.
+func (*GoneReply) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *GoneReply) GetGone() []bool {
+	if x != nil {
+		return x.Gone
+	}
+	return nil
+}
+
+// UnfinishedQuery asks for the work that a shard has recorded.
+type UnfinishedQuery struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	After         string                 `protobuf:"bytes,1,opt,name=after,proto3" json:"after,omitempty"` // the user after whom the page of erasures begins
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *UnfinishedQuery) Reset() {
+	*x = UnfinishedQuery{}
+	mi := &file_region_querypb_query_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *UnfinishedQuery) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*UnfinishedQuery) ProtoMessage() {}
+
+func (x *UnfinishedQuery) ProtoReflect() protoreflect.Message {
+	mi := &file_region_querypb_query_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use UnfinishedQuery.ProtoReflect.Descriptor instead.
+func (*UnfinishedQuery) Descriptor() ([]byte, []int) {
+	return file_region_querypb_query_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *UnfinishedQuery) GetAfter() string {
+	if x != nil {
+		return x.After
+	}
+	return ""
+}
+
 var File_region_querypb_query_proto protoreflect.FileDescriptor
 
 const file_region_querypb_query_proto_rawDesc = "" +
 	"\n" +
-	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a$region/commitlog/logpb/erasure.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\x95\x19\n" +
+	"\x1aregion/querypb/query.proto\x12\x0fparley.query.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a#region/commitlog/logpb/access.proto\x1a%region/commitlog/logpb/activity.proto\x1a+region/commitlog/logpb/administration.proto\x1a$region/commitlog/logpb/binding.proto\x1a'region/commitlog/logpb/encryption.proto\x1a(region/commitlog/logpb/record_sets.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a&region/commitlog/logpb/placement.proto\x1a%region/commitlog/logpb/position.proto\x1a'region/commitlog/logpb/moderation.proto\x1a&region/commitlog/logpb/retention.proto\x1a$region/commitlog/logpb/roaming.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a!region/commitlog/logpb/zone.proto\"\xf5\x18\n" +
 	"\n" +
 	"AskRequest\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12\x1b\n" +
@@ -4429,14 +4548,15 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\fstored_zones\x18\xfc\a \x01(\bH\x00R\vstoredZones\x12\x1f\n" +
 	"\tplacement\x18\xcc\b \x01(\bH\x00R\tplacement\x12!\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\bH\x00R\tkeysInUse\x12=\n" +
-	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x12!\n" +
-	"\n" +
-	"unfinished\x18\x88' \x01(\tH\x00R\n" +
-	"unfinished\x121\n" +
-	"\x04gone\x18\x89' \x01(\v2\x1a.parley.query.v1.GoneQueryH\x00R\x04gone\x12\x16\n" +
+	"\bgathered\x18\xc0% \x01(\v2\x1e.parley.query.v1.GatheredQueryH\x00R\bgathered\x124\n" +
+	"\x05named\x18\x88' \x01(\v2\x1b.parley.query.v1.NamedQueryH\x00R\x05named\x12\x16\n" +
 	"\x06member\x18< \x01(\tR\x06member\x12\x17\n" +
 	"\x06reader\x18\xe8  \x01(\tR\x06readerB\x04\n" +
-	"\x02ofJ\x04\b\x10\x10\x11\"F\n" +
+	"\x02ofJ\x04\b\x10\x10\x11\">\n" +
+	"\n" +
+	"NamedQuery\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12\x1c\n" +
+	"\targuments\x18\x02 \x01(\fR\targuments\"F\n" +
 	"\rGatheredQuery\x125\n" +
 	"\aqueries\x18\x01 \x03(\v2\x1b.parley.query.v1.AskRequestR\aqueries\"\xb3\x01\n" +
 	"\vSearchQuery\x12\x12\n" +
@@ -4584,7 +4704,7 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
 	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12\x17\n" +
 	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xaa\x17\n" +
+	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\"\xf0\x16\n" +
 	"\bAskReply\x126\n" +
 	"\bgathered\x18\xc0% \x03(\v2\x19.parley.query.v1.AskReplyR\bgathered\x12\x17\n" +
 	"\x06failed\x18\xc1% \x01(\bR\x06failed\x126\n" +
@@ -4655,11 +4775,8 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\x05zones\x18\xfc\a \x03(\v2\x13.parley.log.v1.ZoneR\x05zones\x127\n" +
 	"\tplacement\x18\xcc\b \x01(\v2\x18.parley.log.v1.PlacementR\tplacement\x129\n" +
 	"\vkeys_in_use\x18\xec\x0e \x01(\v2\x18.parley.log.v1.KeysInUseR\tkeysInUse\x12#\n" +
-	"\rbusy_retry_ms\x18\xe8  \x01(\x03R\vbusyRetryMs\x12:\n" +
-	"\n" +
-	"unfinished\x18\x88' \x01(\v2\x19.parley.log.v1.UnfinishedR\n" +
-	"unfinished\x12\x13\n" +
-	"\x04gone\x18\x89' \x03(\bR\x04goneJ\x06\b\xc1\a\x10\xc2\a\"\xd8\x02\n" +
+	"\rbusy_retry_ms\x18\xe8  \x01(\x03R\vbusyRetryMs\x12\x15\n" +
+	"\x05named\x18\x88' \x01(\fR\x05namedJ\x06\b\xc1\a\x10\xc2\a\"\xd8\x02\n" +
 	"\x05Found\x129\n" +
 	"\bmessages\x18\x01 \x03(\v2\x1d.parley.query.v1.FoundMessageR\bmessages\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x18\n" +
@@ -4744,7 +4861,11 @@ const file_region_querypb_query_proto_rawDesc = "" +
 	"\bmentions\x18\x01 \x01(\rR\bmentions\x12.\n" +
 	"\x13mentions_in_threads\x18\x02 \x01(\rR\x11mentionsInThreads\"9\n" +
 	"\tGoneQuery\x12,\n" +
-	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06eventsB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
+	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\"\x1f\n" +
+	"\tGoneReply\x12\x12\n" +
+	"\x04gone\x18\x01 \x03(\bR\x04gone\"'\n" +
+	"\x0fUnfinishedQuery\x12\x14\n" +
+	"\x05after\x18\x01 \x01(\tR\x05afterB.Z,github.com/parley-chat/parley/region/querypbb\x06proto3"
 
 var (
 	file_region_querypb_query_proto_rawDescOnce sync.Once
@@ -4759,217 +4880,218 @@ func file_region_querypb_query_proto_rawDescGZIP() []byte {
 }
 
 var file_region_querypb_query_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 37)
+var file_region_querypb_query_proto_msgTypes = make([]protoimpl.MessageInfo, 40)
 var file_region_querypb_query_proto_goTypes = []any{
 	(InventoryQuery_Part)(0),           // 0: parley.query.v1.InventoryQuery.Part
 	(RemovalRequest_Step)(0),           // 1: parley.query.v1.RemovalRequest.Step
 	(*AskRequest)(nil),                 // 2: parley.query.v1.AskRequest
-	(*GatheredQuery)(nil),              // 3: parley.query.v1.GatheredQuery
-	(*SearchQuery)(nil),                // 4: parley.query.v1.SearchQuery
-	(*InventoryQuery)(nil),             // 5: parley.query.v1.InventoryQuery
-	(*Inventory)(nil),                  // 6: parley.query.v1.Inventory
-	(*LostCount)(nil),                  // 7: parley.query.v1.LostCount
-	(*PinnedMember)(nil),               // 8: parley.query.v1.PinnedMember
-	(*RemovalRequest)(nil),             // 9: parley.query.v1.RemovalRequest
-	(*RemovalReply)(nil),               // 10: parley.query.v1.RemovalReply
-	(*ForwardedQuery)(nil),             // 11: parley.query.v1.ForwardedQuery
-	(*FilesQuery)(nil),                 // 12: parley.query.v1.FilesQuery
-	(*NotificationsQuery)(nil),         // 13: parley.query.v1.NotificationsQuery
-	(*ProfilesQuery)(nil),              // 14: parley.query.v1.ProfilesQuery
-	(*ContactsQuery)(nil),              // 15: parley.query.v1.ContactsQuery
-	(*BlocksQuery)(nil),                // 16: parley.query.v1.BlocksQuery
-	(*Block)(nil),                      // 17: parley.query.v1.Block
-	(*JoinedConversationsQuery)(nil),   // 18: parley.query.v1.JoinedConversationsQuery
-	(*UnfinishedMovesQuery)(nil),       // 19: parley.query.v1.UnfinishedMovesQuery
-	(*UserHomesQuery)(nil),             // 20: parley.query.v1.UserHomesQuery
-	(*ReadMarkQuery)(nil),              // 21: parley.query.v1.ReadMarkQuery
-	(*MembershipQuery)(nil),            // 22: parley.query.v1.MembershipQuery
-	(*ReconcileQuery)(nil),             // 23: parley.query.v1.ReconcileQuery
-	(*ChangesQuery)(nil),               // 24: parley.query.v1.ChangesQuery
-	(*MessagesQuery)(nil),              // 25: parley.query.v1.MessagesQuery
-	(*EventQuery)(nil),                 // 26: parley.query.v1.EventQuery
-	(*ConversationsQuery)(nil),         // 27: parley.query.v1.ConversationsQuery
-	(*MembersQuery)(nil),               // 28: parley.query.v1.MembersQuery
-	(*PageQuery)(nil),                  // 29: parley.query.v1.PageQuery
-	(*AskReply)(nil),                   // 30: parley.query.v1.AskReply
-	(*Found)(nil),                      // 31: parley.query.v1.Found
-	(*EarlierMessages)(nil),            // 32: parley.query.v1.EarlierMessages
-	(*FoundMessage)(nil),               // 33: parley.query.v1.FoundMessage
-	(*Contact)(nil),                    // 34: parley.query.v1.Contact
-	(*View)(nil),                       // 35: parley.query.v1.View
-	(*Unread)(nil),                     // 36: parley.query.v1.Unread
-	(*EditedMentions)(nil),             // 37: parley.query.v1.EditedMentions
-	(*GoneQuery)(nil),                  // 38: parley.query.v1.GoneQuery
-	(*logpb.ListQuery)(nil),            // 39: parley.log.v1.ListQuery
-	(*logpb.RoamersQuery)(nil),         // 40: parley.log.v1.RoamersQuery
-	(*logpb.Revocation)(nil),           // 41: parley.log.v1.Revocation
-	(*logpb.BindingsQuery)(nil),        // 42: parley.log.v1.BindingsQuery
-	(*logpb.LoginsQuery)(nil),          // 43: parley.log.v1.LoginsQuery
-	(*logpb.ActivityQuery)(nil),        // 44: parley.log.v1.ActivityQuery
-	(*logpb.RoomsQuery)(nil),           // 45: parley.log.v1.RoomsQuery
-	(*logpb.ThreadsQuery)(nil),         // 46: parley.log.v1.ThreadsQuery
-	(*logpb.Report)(nil),               // 47: parley.log.v1.Report
-	(*logpb.SignedSets)(nil),           // 48: parley.log.v1.SignedSets
-	(*logpb.RetentionQuery)(nil),       // 49: parley.log.v1.RetentionQuery
-	(*logpb.Invitation)(nil),           // 50: parley.log.v1.Invitation
-	(*logpb.UserHome)(nil),             // 51: parley.log.v1.UserHome
-	(*logpb.Zone)(nil),                 // 52: parley.log.v1.Zone
-	(*logpb.Pos)(nil),                  // 53: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 54: parley.log.v1.Failover
-	(*logpb.Bootstrap)(nil),            // 55: parley.log.v1.Bootstrap
-	(*logpb.LinkPosition)(nil),         // 56: parley.log.v1.LinkPosition
-	(*logpb.Roster)(nil),               // 57: parley.log.v1.Roster
-	(*logpb.Event)(nil),                // 58: parley.log.v1.Event
-	(*logpb.ListedRooms)(nil),          // 59: parley.log.v1.ListedRooms
-	(*logpb.Member)(nil),               // 60: parley.log.v1.Member
-	(*logpb.ReadMark)(nil),             // 61: parley.log.v1.ReadMark
-	(*logpb.ConversationSnapshot)(nil), // 62: parley.log.v1.ConversationSnapshot
-	(*logpb.ReplicationItem)(nil),      // 63: parley.log.v1.ReplicationItem
-	(*logpb.Roamer)(nil),               // 64: parley.log.v1.Roamer
-	(*logpb.Listed)(nil),               // 65: parley.log.v1.Listed
-	(*logpb.RetentionReply)(nil),       // 66: parley.log.v1.RetentionReply
-	(*logpb.Changes)(nil),              // 67: parley.log.v1.Changes
-	(*logpb.Bot)(nil),                  // 68: parley.log.v1.Bot
-	(*logpb.Account)(nil),              // 69: parley.log.v1.Account
-	(*logpb.FileUse)(nil),              // 70: parley.log.v1.FileUse
-	(*logpb.Profile)(nil),              // 71: parley.log.v1.Profile
-	(*logpb.Binding)(nil),              // 72: parley.log.v1.Binding
-	(*logpb.Logins)(nil),               // 73: parley.log.v1.Logins
-	(*logpb.ExportPosition)(nil),       // 74: parley.log.v1.ExportPosition
-	(*logpb.NotificationSettings)(nil), // 75: parley.log.v1.NotificationSettings
-	(*logpb.Notice)(nil),               // 76: parley.log.v1.Notice
-	(*logpb.ActivityPage)(nil),         // 77: parley.log.v1.ActivityPage
-	(*logpb.ThreadView)(nil),           // 78: parley.log.v1.ThreadView
-	(*logpb.ThreadMark)(nil),           // 79: parley.log.v1.ThreadMark
-	(*logpb.Placement)(nil),            // 80: parley.log.v1.Placement
-	(*logpb.KeysInUse)(nil),            // 81: parley.log.v1.KeysInUse
-	(*logpb.Unfinished)(nil),           // 82: parley.log.v1.Unfinished
-	(*codedpb.Detail)(nil),             // 83: parley.coded.v1.Detail
-	(*logpb.Grace)(nil),                // 84: parley.log.v1.Grace
-	(*logpb.RoomSettings)(nil),         // 85: parley.log.v1.RoomSettings
+	(*NamedQuery)(nil),                 // 3: parley.query.v1.NamedQuery
+	(*GatheredQuery)(nil),              // 4: parley.query.v1.GatheredQuery
+	(*SearchQuery)(nil),                // 5: parley.query.v1.SearchQuery
+	(*InventoryQuery)(nil),             // 6: parley.query.v1.InventoryQuery
+	(*Inventory)(nil),                  // 7: parley.query.v1.Inventory
+	(*LostCount)(nil),                  // 8: parley.query.v1.LostCount
+	(*PinnedMember)(nil),               // 9: parley.query.v1.PinnedMember
+	(*RemovalRequest)(nil),             // 10: parley.query.v1.RemovalRequest
+	(*RemovalReply)(nil),               // 11: parley.query.v1.RemovalReply
+	(*ForwardedQuery)(nil),             // 12: parley.query.v1.ForwardedQuery
+	(*FilesQuery)(nil),                 // 13: parley.query.v1.FilesQuery
+	(*NotificationsQuery)(nil),         // 14: parley.query.v1.NotificationsQuery
+	(*ProfilesQuery)(nil),              // 15: parley.query.v1.ProfilesQuery
+	(*ContactsQuery)(nil),              // 16: parley.query.v1.ContactsQuery
+	(*BlocksQuery)(nil),                // 17: parley.query.v1.BlocksQuery
+	(*Block)(nil),                      // 18: parley.query.v1.Block
+	(*JoinedConversationsQuery)(nil),   // 19: parley.query.v1.JoinedConversationsQuery
+	(*UnfinishedMovesQuery)(nil),       // 20: parley.query.v1.UnfinishedMovesQuery
+	(*UserHomesQuery)(nil),             // 21: parley.query.v1.UserHomesQuery
+	(*ReadMarkQuery)(nil),              // 22: parley.query.v1.ReadMarkQuery
+	(*MembershipQuery)(nil),            // 23: parley.query.v1.MembershipQuery
+	(*ReconcileQuery)(nil),             // 24: parley.query.v1.ReconcileQuery
+	(*ChangesQuery)(nil),               // 25: parley.query.v1.ChangesQuery
+	(*MessagesQuery)(nil),              // 26: parley.query.v1.MessagesQuery
+	(*EventQuery)(nil),                 // 27: parley.query.v1.EventQuery
+	(*ConversationsQuery)(nil),         // 28: parley.query.v1.ConversationsQuery
+	(*MembersQuery)(nil),               // 29: parley.query.v1.MembersQuery
+	(*PageQuery)(nil),                  // 30: parley.query.v1.PageQuery
+	(*AskReply)(nil),                   // 31: parley.query.v1.AskReply
+	(*Found)(nil),                      // 32: parley.query.v1.Found
+	(*EarlierMessages)(nil),            // 33: parley.query.v1.EarlierMessages
+	(*FoundMessage)(nil),               // 34: parley.query.v1.FoundMessage
+	(*Contact)(nil),                    // 35: parley.query.v1.Contact
+	(*View)(nil),                       // 36: parley.query.v1.View
+	(*Unread)(nil),                     // 37: parley.query.v1.Unread
+	(*EditedMentions)(nil),             // 38: parley.query.v1.EditedMentions
+	(*GoneQuery)(nil),                  // 39: parley.query.v1.GoneQuery
+	(*GoneReply)(nil),                  // 40: parley.query.v1.GoneReply
+	(*UnfinishedQuery)(nil),            // 41: parley.query.v1.UnfinishedQuery
+	(*logpb.ListQuery)(nil),            // 42: parley.log.v1.ListQuery
+	(*logpb.RoamersQuery)(nil),         // 43: parley.log.v1.RoamersQuery
+	(*logpb.Revocation)(nil),           // 44: parley.log.v1.Revocation
+	(*logpb.BindingsQuery)(nil),        // 45: parley.log.v1.BindingsQuery
+	(*logpb.LoginsQuery)(nil),          // 46: parley.log.v1.LoginsQuery
+	(*logpb.ActivityQuery)(nil),        // 47: parley.log.v1.ActivityQuery
+	(*logpb.RoomsQuery)(nil),           // 48: parley.log.v1.RoomsQuery
+	(*logpb.ThreadsQuery)(nil),         // 49: parley.log.v1.ThreadsQuery
+	(*logpb.Report)(nil),               // 50: parley.log.v1.Report
+	(*logpb.SignedSets)(nil),           // 51: parley.log.v1.SignedSets
+	(*logpb.RetentionQuery)(nil),       // 52: parley.log.v1.RetentionQuery
+	(*logpb.Invitation)(nil),           // 53: parley.log.v1.Invitation
+	(*logpb.UserHome)(nil),             // 54: parley.log.v1.UserHome
+	(*logpb.Zone)(nil),                 // 55: parley.log.v1.Zone
+	(*logpb.Pos)(nil),                  // 56: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 57: parley.log.v1.Failover
+	(*logpb.Bootstrap)(nil),            // 58: parley.log.v1.Bootstrap
+	(*logpb.LinkPosition)(nil),         // 59: parley.log.v1.LinkPosition
+	(*logpb.Roster)(nil),               // 60: parley.log.v1.Roster
+	(*logpb.Event)(nil),                // 61: parley.log.v1.Event
+	(*logpb.ListedRooms)(nil),          // 62: parley.log.v1.ListedRooms
+	(*logpb.Member)(nil),               // 63: parley.log.v1.Member
+	(*logpb.ReadMark)(nil),             // 64: parley.log.v1.ReadMark
+	(*logpb.ConversationSnapshot)(nil), // 65: parley.log.v1.ConversationSnapshot
+	(*logpb.ReplicationItem)(nil),      // 66: parley.log.v1.ReplicationItem
+	(*logpb.Roamer)(nil),               // 67: parley.log.v1.Roamer
+	(*logpb.Listed)(nil),               // 68: parley.log.v1.Listed
+	(*logpb.RetentionReply)(nil),       // 69: parley.log.v1.RetentionReply
+	(*logpb.Changes)(nil),              // 70: parley.log.v1.Changes
+	(*logpb.Bot)(nil),                  // 71: parley.log.v1.Bot
+	(*logpb.Account)(nil),              // 72: parley.log.v1.Account
+	(*logpb.FileUse)(nil),              // 73: parley.log.v1.FileUse
+	(*logpb.Profile)(nil),              // 74: parley.log.v1.Profile
+	(*logpb.Binding)(nil),              // 75: parley.log.v1.Binding
+	(*logpb.Logins)(nil),               // 76: parley.log.v1.Logins
+	(*logpb.ExportPosition)(nil),       // 77: parley.log.v1.ExportPosition
+	(*logpb.NotificationSettings)(nil), // 78: parley.log.v1.NotificationSettings
+	(*logpb.Notice)(nil),               // 79: parley.log.v1.Notice
+	(*logpb.ActivityPage)(nil),         // 80: parley.log.v1.ActivityPage
+	(*logpb.ThreadView)(nil),           // 81: parley.log.v1.ThreadView
+	(*logpb.ThreadMark)(nil),           // 82: parley.log.v1.ThreadMark
+	(*logpb.Placement)(nil),            // 83: parley.log.v1.Placement
+	(*logpb.KeysInUse)(nil),            // 84: parley.log.v1.KeysInUse
+	(*codedpb.Detail)(nil),             // 85: parley.coded.v1.Detail
+	(*logpb.Grace)(nil),                // 86: parley.log.v1.Grace
+	(*logpb.RoomSettings)(nil),         // 87: parley.log.v1.RoomSettings
 }
 var file_region_querypb_query_proto_depIdxs = []int32{
-	26,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
-	27,  // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
-	28,  // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
-	29,  // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
-	23,  // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
-	21,  // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
-	22,  // 6: parley.query.v1.AskRequest.membership:type_name -> parley.query.v1.MembershipQuery
-	20,  // 7: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
-	18,  // 8: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
-	5,   // 9: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
-	39,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
-	19,  // 11: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
-	40,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
-	41,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
-	15,  // 14: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
-	16,  // 15: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
-	12,  // 16: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
-	14,  // 17: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
-	42,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
-	43,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
-	13,  // 20: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
-	4,   // 21: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
-	44,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
-	45,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
-	25,  // 24: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
-	24,  // 25: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
-	46,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
-	25,  // 27: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
-	46,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
-	47,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
-	48,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
-	11,  // 31: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
-	49,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
-	3,   // 33: parley.query.v1.AskRequest.gathered:type_name -> parley.query.v1.GatheredQuery
-	38,  // 34: parley.query.v1.AskRequest.gone:type_name -> parley.query.v1.GoneQuery
+	27,  // 0: parley.query.v1.AskRequest.event:type_name -> parley.query.v1.EventQuery
+	28,  // 1: parley.query.v1.AskRequest.conversations:type_name -> parley.query.v1.ConversationsQuery
+	29,  // 2: parley.query.v1.AskRequest.members:type_name -> parley.query.v1.MembersQuery
+	30,  // 3: parley.query.v1.AskRequest.page:type_name -> parley.query.v1.PageQuery
+	24,  // 4: parley.query.v1.AskRequest.reconcile:type_name -> parley.query.v1.ReconcileQuery
+	22,  // 5: parley.query.v1.AskRequest.read_mark:type_name -> parley.query.v1.ReadMarkQuery
+	23,  // 6: parley.query.v1.AskRequest.membership:type_name -> parley.query.v1.MembershipQuery
+	21,  // 7: parley.query.v1.AskRequest.user_homes:type_name -> parley.query.v1.UserHomesQuery
+	19,  // 8: parley.query.v1.AskRequest.joined_conversations:type_name -> parley.query.v1.JoinedConversationsQuery
+	6,   // 9: parley.query.v1.AskRequest.inventory:type_name -> parley.query.v1.InventoryQuery
+	42,  // 10: parley.query.v1.AskRequest.list:type_name -> parley.log.v1.ListQuery
+	20,  // 11: parley.query.v1.AskRequest.unfinished_moves:type_name -> parley.query.v1.UnfinishedMovesQuery
+	43,  // 12: parley.query.v1.AskRequest.roamers:type_name -> parley.log.v1.RoamersQuery
+	44,  // 13: parley.query.v1.AskRequest.revocation:type_name -> parley.log.v1.Revocation
+	16,  // 14: parley.query.v1.AskRequest.contacts:type_name -> parley.query.v1.ContactsQuery
+	17,  // 15: parley.query.v1.AskRequest.blocks:type_name -> parley.query.v1.BlocksQuery
+	13,  // 16: parley.query.v1.AskRequest.files:type_name -> parley.query.v1.FilesQuery
+	15,  // 17: parley.query.v1.AskRequest.profiles:type_name -> parley.query.v1.ProfilesQuery
+	45,  // 18: parley.query.v1.AskRequest.bindings:type_name -> parley.log.v1.BindingsQuery
+	46,  // 19: parley.query.v1.AskRequest.logins:type_name -> parley.log.v1.LoginsQuery
+	14,  // 20: parley.query.v1.AskRequest.notifications:type_name -> parley.query.v1.NotificationsQuery
+	5,   // 21: parley.query.v1.AskRequest.search:type_name -> parley.query.v1.SearchQuery
+	47,  // 22: parley.query.v1.AskRequest.activity:type_name -> parley.log.v1.ActivityQuery
+	48,  // 23: parley.query.v1.AskRequest.rooms:type_name -> parley.log.v1.RoomsQuery
+	26,  // 24: parley.query.v1.AskRequest.messages:type_name -> parley.query.v1.MessagesQuery
+	25,  // 25: parley.query.v1.AskRequest.changes:type_name -> parley.query.v1.ChangesQuery
+	49,  // 26: parley.query.v1.AskRequest.threads:type_name -> parley.log.v1.ThreadsQuery
+	26,  // 27: parley.query.v1.AskRequest.thread_marks:type_name -> parley.query.v1.MessagesQuery
+	49,  // 28: parley.query.v1.AskRequest.followed_roots:type_name -> parley.log.v1.ThreadsQuery
+	50,  // 29: parley.query.v1.AskRequest.reported:type_name -> parley.log.v1.Report
+	51,  // 30: parley.query.v1.AskRequest.record_sets:type_name -> parley.log.v1.SignedSets
+	12,  // 31: parley.query.v1.AskRequest.forwarded:type_name -> parley.query.v1.ForwardedQuery
+	52,  // 32: parley.query.v1.AskRequest.retention:type_name -> parley.log.v1.RetentionQuery
+	4,   // 33: parley.query.v1.AskRequest.gathered:type_name -> parley.query.v1.GatheredQuery
+	3,   // 34: parley.query.v1.AskRequest.named:type_name -> parley.query.v1.NamedQuery
 	2,   // 35: parley.query.v1.GatheredQuery.queries:type_name -> parley.query.v1.AskRequest
 	0,   // 36: parley.query.v1.InventoryQuery.part:type_name -> parley.query.v1.InventoryQuery.Part
-	35,  // 37: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
-	7,   // 38: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
-	50,  // 39: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
-	51,  // 40: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
-	8,   // 41: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
-	52,  // 42: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
+	36,  // 37: parley.query.v1.Inventory.conversations:type_name -> parley.query.v1.View
+	8,   // 38: parley.query.v1.Inventory.lost:type_name -> parley.query.v1.LostCount
+	53,  // 39: parley.query.v1.Inventory.invitations:type_name -> parley.log.v1.Invitation
+	54,  // 40: parley.query.v1.Inventory.users:type_name -> parley.log.v1.UserHome
+	9,   // 41: parley.query.v1.Inventory.pinned:type_name -> parley.query.v1.PinnedMember
+	55,  // 42: parley.query.v1.PinnedMember.zone:type_name -> parley.log.v1.Zone
 	1,   // 43: parley.query.v1.RemovalRequest.step:type_name -> parley.query.v1.RemovalRequest.Step
-	5,   // 44: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
-	6,   // 45: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
-	17,  // 46: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
-	53,  // 47: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
-	53,  // 48: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
-	53,  // 49: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
-	53,  // 50: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
-	53,  // 51: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
-	53,  // 52: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
-	30,  // 53: parley.query.v1.AskReply.gathered:type_name -> parley.query.v1.AskReply
-	54,  // 54: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
-	55,  // 55: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
-	56,  // 56: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
-	53,  // 57: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
-	57,  // 58: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
-	58,  // 59: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
-	35,  // 60: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
-	59,  // 61: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
-	60,  // 62: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
-	61,  // 63: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
-	62,  // 64: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
-	63,  // 65: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
-	53,  // 66: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
-	51,  // 67: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
-	41,  // 68: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
-	64,  // 69: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
-	6,   // 70: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
-	65,  // 71: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
-	48,  // 72: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
-	66,  // 73: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
-	34,  // 74: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
-	17,  // 75: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
-	67,  // 76: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
-	68,  // 77: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
-	69,  // 78: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
-	70,  // 79: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
-	71,  // 80: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
-	72,  // 81: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
-	73,  // 82: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
-	50,  // 83: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
-	74,  // 84: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
-	75,  // 85: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
-	76,  // 86: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
-	31,  // 87: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
-	77,  // 88: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
-	78,  // 89: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
-	79,  // 90: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
-	53,  // 91: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
-	53,  // 92: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
-	52,  // 93: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
-	80,  // 94: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
-	81,  // 95: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
-	82,  // 96: parley.query.v1.AskReply.unfinished:type_name -> parley.log.v1.Unfinished
-	33,  // 97: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
-	83,  // 98: parley.query.v1.Found.refusal_detail:type_name -> parley.coded.v1.Detail
-	32,  // 99: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
-	58,  // 100: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
-	58,  // 101: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
-	60,  // 102: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
-	53,  // 103: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
-	53,  // 104: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
-	58,  // 105: parley.query.v1.View.last:type_name -> parley.log.v1.Event
-	58,  // 106: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
-	58,  // 107: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
-	53,  // 108: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
-	84,  // 109: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
-	36,  // 110: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
-	85,  // 111: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
-	52,  // 112: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
-	37,  // 113: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
-	53,  // 114: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
-	58,  // 115: parley.query.v1.GoneQuery.events:type_name -> parley.log.v1.Event
-	116, // [116:116] is the sub-list for method output_type
-	116, // [116:116] is the sub-list for method input_type
-	116, // [116:116] is the sub-list for extension type_name
-	116, // [116:116] is the sub-list for extension extendee
-	0,   // [0:116] is the sub-list for field type_name
+	6,   // 44: parley.query.v1.RemovalRequest.page:type_name -> parley.query.v1.InventoryQuery
+	7,   // 45: parley.query.v1.RemovalReply.inventory:type_name -> parley.query.v1.Inventory
+	18,  // 46: parley.query.v1.BlocksQuery.among:type_name -> parley.query.v1.Block
+	56,  // 47: parley.query.v1.ChangesQuery.ids:type_name -> parley.log.v1.Pos
+	56,  // 48: parley.query.v1.ChangesQuery.upto:type_name -> parley.log.v1.Pos
+	56,  // 49: parley.query.v1.MessagesQuery.ids:type_name -> parley.log.v1.Pos
+	56,  // 50: parley.query.v1.PageQuery.after:type_name -> parley.log.v1.Pos
+	56,  // 51: parley.query.v1.PageQuery.upto:type_name -> parley.log.v1.Pos
+	56,  // 52: parley.query.v1.PageQuery.reactions_to:type_name -> parley.log.v1.Pos
+	31,  // 53: parley.query.v1.AskReply.gathered:type_name -> parley.query.v1.AskReply
+	57,  // 54: parley.query.v1.AskReply.failovers:type_name -> parley.log.v1.Failover
+	58,  // 55: parley.query.v1.AskReply.bootstrap:type_name -> parley.log.v1.Bootstrap
+	59,  // 56: parley.query.v1.AskReply.link:type_name -> parley.log.v1.LinkPosition
+	56,  // 57: parley.query.v1.AskReply.read_positions:type_name -> parley.log.v1.Pos
+	60,  // 58: parley.query.v1.AskReply.roster:type_name -> parley.log.v1.Roster
+	61,  // 59: parley.query.v1.AskReply.events:type_name -> parley.log.v1.Event
+	36,  // 60: parley.query.v1.AskReply.views:type_name -> parley.query.v1.View
+	62,  // 61: parley.query.v1.AskReply.rooms:type_name -> parley.log.v1.ListedRooms
+	63,  // 62: parley.query.v1.AskReply.members:type_name -> parley.log.v1.Member
+	64,  // 63: parley.query.v1.AskReply.receipts:type_name -> parley.log.v1.ReadMark
+	65,  // 64: parley.query.v1.AskReply.conversation_snapshot:type_name -> parley.log.v1.ConversationSnapshot
+	66,  // 65: parley.query.v1.AskReply.items:type_name -> parley.log.v1.ReplicationItem
+	56,  // 66: parley.query.v1.AskReply.read:type_name -> parley.log.v1.Pos
+	54,  // 67: parley.query.v1.AskReply.user_homes:type_name -> parley.log.v1.UserHome
+	44,  // 68: parley.query.v1.AskReply.revocation:type_name -> parley.log.v1.Revocation
+	67,  // 69: parley.query.v1.AskReply.roamers:type_name -> parley.log.v1.Roamer
+	7,   // 70: parley.query.v1.AskReply.inventory:type_name -> parley.query.v1.Inventory
+	68,  // 71: parley.query.v1.AskReply.listed:type_name -> parley.log.v1.Listed
+	51,  // 72: parley.query.v1.AskReply.record_sets:type_name -> parley.log.v1.SignedSets
+	69,  // 73: parley.query.v1.AskReply.retention:type_name -> parley.log.v1.RetentionReply
+	35,  // 74: parley.query.v1.AskReply.contacts:type_name -> parley.query.v1.Contact
+	18,  // 75: parley.query.v1.AskReply.blocks:type_name -> parley.query.v1.Block
+	70,  // 76: parley.query.v1.AskReply.changes:type_name -> parley.log.v1.Changes
+	71,  // 77: parley.query.v1.AskReply.bots:type_name -> parley.log.v1.Bot
+	72,  // 78: parley.query.v1.AskReply.account:type_name -> parley.log.v1.Account
+	73,  // 79: parley.query.v1.AskReply.file_uses:type_name -> parley.log.v1.FileUse
+	74,  // 80: parley.query.v1.AskReply.profiles:type_name -> parley.log.v1.Profile
+	75,  // 81: parley.query.v1.AskReply.bindings:type_name -> parley.log.v1.Binding
+	76,  // 82: parley.query.v1.AskReply.logins:type_name -> parley.log.v1.Logins
+	53,  // 83: parley.query.v1.AskReply.invitations:type_name -> parley.log.v1.Invitation
+	77,  // 84: parley.query.v1.AskReply.export_position:type_name -> parley.log.v1.ExportPosition
+	78,  // 85: parley.query.v1.AskReply.notifications:type_name -> parley.log.v1.NotificationSettings
+	79,  // 86: parley.query.v1.AskReply.notices:type_name -> parley.log.v1.Notice
+	32,  // 87: parley.query.v1.AskReply.found:type_name -> parley.query.v1.Found
+	80,  // 88: parley.query.v1.AskReply.activity:type_name -> parley.log.v1.ActivityPage
+	81,  // 89: parley.query.v1.AskReply.threads:type_name -> parley.log.v1.ThreadView
+	82,  // 90: parley.query.v1.AskReply.thread_marks:type_name -> parley.log.v1.ThreadMark
+	56,  // 91: parley.query.v1.AskReply.followed_roots:type_name -> parley.log.v1.Pos
+	56,  // 92: parley.query.v1.AskReply.pins:type_name -> parley.log.v1.Pos
+	55,  // 93: parley.query.v1.AskReply.zones:type_name -> parley.log.v1.Zone
+	83,  // 94: parley.query.v1.AskReply.placement:type_name -> parley.log.v1.Placement
+	84,  // 95: parley.query.v1.AskReply.keys_in_use:type_name -> parley.log.v1.KeysInUse
+	34,  // 96: parley.query.v1.Found.messages:type_name -> parley.query.v1.FoundMessage
+	85,  // 97: parley.query.v1.Found.refusal_detail:type_name -> parley.coded.v1.Detail
+	33,  // 98: parley.query.v1.Found.earlier:type_name -> parley.query.v1.EarlierMessages
+	61,  // 99: parley.query.v1.FoundMessage.message:type_name -> parley.log.v1.Event
+	61,  // 100: parley.query.v1.FoundMessage.edit:type_name -> parley.log.v1.Event
+	63,  // 101: parley.query.v1.View.direct_members:type_name -> parley.log.v1.Member
+	56,  // 102: parley.query.v1.View.head:type_name -> parley.log.v1.Pos
+	56,  // 103: parley.query.v1.View.history_start:type_name -> parley.log.v1.Pos
+	61,  // 104: parley.query.v1.View.last:type_name -> parley.log.v1.Event
+	61,  // 105: parley.query.v1.View.last_in_room:type_name -> parley.log.v1.Event
+	61,  // 106: parley.query.v1.View.last_message:type_name -> parley.log.v1.Event
+	56,  // 107: parley.query.v1.View.read:type_name -> parley.log.v1.Pos
+	86,  // 108: parley.query.v1.View.grace:type_name -> parley.log.v1.Grace
+	37,  // 109: parley.query.v1.View.unread:type_name -> parley.query.v1.Unread
+	87,  // 110: parley.query.v1.View.settings:type_name -> parley.log.v1.RoomSettings
+	55,  // 111: parley.query.v1.View.zone:type_name -> parley.log.v1.Zone
+	38,  // 112: parley.query.v1.Unread.edited:type_name -> parley.query.v1.EditedMentions
+	56,  // 113: parley.query.v1.Unread.read_ahead:type_name -> parley.log.v1.Pos
+	61,  // 114: parley.query.v1.GoneQuery.events:type_name -> parley.log.v1.Event
+	115, // [115:115] is the sub-list for method output_type
+	115, // [115:115] is the sub-list for method input_type
+	115, // [115:115] is the sub-list for extension type_name
+	115, // [115:115] is the sub-list for extension extendee
+	0,   // [0:115] is the sub-list for field type_name
 }
 
 func init() { file_region_querypb_query_proto_init() }
@@ -5038,8 +5160,7 @@ func file_region_querypb_query_proto_init() {
 		(*AskRequest_Placement)(nil),
 		(*AskRequest_KeysInUse)(nil),
 		(*AskRequest_Gathered)(nil),
-		(*AskRequest_Unfinished)(nil),
-		(*AskRequest_Gone)(nil),
+		(*AskRequest_Named)(nil),
 	}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
@@ -5047,7 +5168,7 @@ func file_region_querypb_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_querypb_query_proto_rawDesc), len(file_region_querypb_query_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   37,
+			NumMessages:   40,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -32,9 +32,9 @@ const (
 	readTimeout = 15 * time.Second
 )
 
-// Answer does this region's part in a step of RemoveRegion.
-func (r *Remover) Answer(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
-	if event.CheckRegion(q.GetRegion()) != nil || int(q.GetShard()) >= len(r.own.Shards) || r.own.Remote == nil {
+// answer does this region's part in a step of RemoveRegion.
+func (r *Remover) answer(ctx context.Context, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
+	if event.CheckRegion(q.GetRegion()) != nil || int(q.GetShard()) >= len(r.own.Shards) {
 		return nil, coded.Errorf(coded.BadRequest,
 			"remove region %.70q, shard %d: want a valid region name and a shard below %d",
 			q.GetRegion(), q.GetShard(), len(r.own.Shards))
@@ -167,7 +167,7 @@ func (r *Remover) fillGaps(ctx context.Context, page *querypb.Inventory, removed
 	filling, ctx := errgroup.WithContext(ctx)
 	filling.SetLimit(removalAtOnce)
 	for _, x := range page.GetLost() {
-		filling.Go(func() error { return r.own.Remote.FillGaps(ctx, shard.ToConv(x.GetConv()), removed) })
+		filling.Go(func() error { return r.own.Peers.FillGaps(ctx, shard.ToConv(x.GetConv()), removed) })
 	}
 	return filling.Wait()
 }
@@ -194,7 +194,7 @@ func (r *Remover) dependentHistory(
 
 		var there homes.MoveProgress
 		if name != removed && standing == peers.Linked {
-			if there, err = r.own.Remote.MoveProgress(ctx, name, nil, some); err != nil {
+			if there, err = homes.AskForProgress(ctx, r.own.Peers, name, nil, some); err != nil {
 				return nil, err
 			}
 		}

@@ -13,9 +13,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
@@ -23,18 +21,9 @@ import (
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
-
-// Remote sends requests about a removal to another region.
-type Remote interface {
-	// Remove asks a region to run Remover.Answer.
-	Remove(ctx context.Context, region string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error)
-	// MoveProgress is as in homes.Remote.
-	MoveProgress(ctx context.Context, region string, u *logpb.UserHome, convs []event.Conv) (homes.MoveProgress, error)
-	// FillGaps fetches the events of a conversation that this region has recorded as lost, if other regions have them.
-	FillGaps(ctx context.Context, conv event.Conv, sources ...string) error
-}
 
 // Config has the name of this region, and the parts of it that a removal uses.
 type Config struct {
@@ -47,14 +36,17 @@ type Config struct {
 	Standby     *homes.Standby
 	History     *history.History
 	Invitations *invitations.Invitations
-	Remote      Remote // nil if the region never has links
 }
 
 // Remover runs removals, and does this region's part in those that other regions run.
-type Remover struct{ own Config }
+type Remover struct {
+	regioncall.Caller
+
+	own Config
+}
 
 // New returns a Remover.
-func New(cfg Config) *Remover { return &Remover{own: cfg} }
+func New(cfg Config) *Remover { return &Remover{Caller: cfg.Peers.Caller(), own: cfg} }
 
 // Request describes the removal of a region.
 type Request struct {
@@ -192,7 +184,7 @@ func (a *attempt) validate() error {
 	switch {
 	case a.To == a.Region:
 		return fmt.Errorf("to: want a region other than %s", a.Region)
-	case a.own.Remote == nil:
+	case a.own.Peers.IsStandalone():
 		return fmt.Errorf("region: %s has no links to other regions", own)
 	case a.IsLost && a.To != own:
 		return fmt.Errorf("to: this node is in %s: for a lost region, run the command on a node in %s", own, a.To)
@@ -266,15 +258,16 @@ func (a *attempt) regions() []string {
 	return append(a.remaining(), a.Region)
 }
 
+var removalCall = regioncall.Declare("/parley.link.v1.Region/Remove", (*Remover).answer, regioncall.Policy{
+	Timeout:     removalTimeout + removalWork,
+	Callers:     regioncall.AnyRegion, // the request names the region that is removed
+	Unreachable: regioncall.Fails,
+})
+
 // ask sends a request to a region, which may be this one.
 func (a *attempt) ask(ctx context.Context, name string, q *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
 	q.Region = a.Region
-	if name == a.own.Region {
-		return a.Answer(ctx, q)
-	}
-	ctx, cancel := progress.WithTimeout(ctx, removalTimeout+removalWork)
-	defer cancel()
-	return a.own.Remote.Remove(ctx, name, q)
+	return removalCall.In(ctx, a.Remover, name, q)
 }
 
 // askAll sends a request to some regions in parallel, and returns their replies in the same order.

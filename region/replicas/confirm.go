@@ -14,6 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -25,6 +26,9 @@ const (
 	// confirmTimeout is how long a region may stall before it counts as not responding.
 	confirmTimeout = time.Minute
 )
+
+var confirmCall = regioncall.Declare("/parley.link.v1.Region/ConfirmReplicas", (*Replicas).Confirm,
+	regioncall.Policy{Timeout: confirmTimeout, Callers: regioncall.NamedRegion, Unreachable: regioncall.Fails})
 
 var errLastCopy = errors.New("no region with a member has all of its messages")
 
@@ -64,7 +68,7 @@ func (r *Replicas) hasAllOf(ctx context.Context, v *state.View, region string) b
 	if isIndependent, _ := r.cfg.History.IsIndependent(ctx, v); !isIndependent || r.IsOutsideZone(v) {
 		return false
 	}
-	if r.cfg.Remote.FillGaps(ctx, v.ID, region) != nil {
+	if r.cfg.Peers.FillGaps(ctx, v.ID, region) != nil {
 		return false
 	}
 
@@ -106,7 +110,7 @@ func (r *Replicas) ask(ctx context.Context, unneeded, watched []*state.View) ans
 			Convs:   idsFor(region, unneeded),
 			Watched: idsFor(region, watched),
 		}
-		return r.cfg.Remote.ConfirmReplicas(ctx, region, q)
+		return confirmCall.Ask(ctx, r, region, q)
 	}
 	for _, answer := range fanout.Each(ctx, confirmTimeout, r.cfg.Peers.All(), send) {
 		a.add(answer.From, answer.Value, answer.Err)

@@ -13,19 +13,12 @@ import (
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // TimeFormat is how operators see the end of a grace period.
 const TimeFormat = "2006-01-02 15:04 UTC"
-
-// Remote sends requests to the other regions.
-type Remote interface {
-	// ConfirmReplicas asks a region for the result of its Replicas.Confirm.
-	ConfirmReplicas(ctx context.Context, region string, q *querypb.ReplicasRequest) (*querypb.ReplicasReply, error)
-	// FillGaps fetches the events of a conversation that count as lost here, as far as the sources have them.
-	FillGaps(ctx context.Context, conv event.Conv, sources ...string) error
-}
 
 // Config has the parts of a region that Replicas uses.
 type Config struct {
@@ -34,11 +27,12 @@ type Config struct {
 	Peers   *peers.Peers
 	Zones   *zones.Zones
 	History *history.History
-	Remote  Remote // nil if the region never has links
 }
 
 // Replicas drops a region's unneeded replicas.
 type Replicas struct {
+	regioncall.Caller
+
 	cfg    Config
 	period atomic.Int64 // a time.Duration
 	// outside has the rooms with events that the latest sweep has found outside their zone, by shard.
@@ -47,7 +41,8 @@ type Replicas struct {
 
 // New returns the Replicas of a region. It drops nothing by itself until SetPeriod is called.
 func New(cfg Config) *Replicas {
-	return &Replicas{cfg: cfg, outside: make([]atomic.Pointer[[]event.Conv], len(cfg.Shards))}
+	outside := make([]atomic.Pointer[[]event.Conv], len(cfg.Shards))
+	return &Replicas{Caller: cfg.Peers.Caller(), cfg: cfg, outside: outside}
 }
 
 // SetPeriod sets how long an unneeded replica is kept. 0 means forever.

@@ -34,7 +34,7 @@ var sweepJob = job.Job{
 
 // Run drops the replicas whose grace period is over. It works on the shards that this node leads, until ctx is done.
 func (r *Replicas) Run(ctx context.Context, jobs *job.Runner) {
-	if r.cfg.Remote == nil {
+	if r.cfg.Peers.IsStandalone() {
 		return
 	}
 

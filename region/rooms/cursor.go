@@ -61,14 +61,14 @@ func (c cursor) advance(rooms []*logpb.ListedRoom) cursor {
 // the last unpinned one instead, and then only learns positions that it has returned itself.
 func (r *Rooms) listIn(ctx context.Context, region string, q *logpb.RoomsQuery, c cursor) (*logpb.ListedRooms, error) {
 	if c.zone == "" || r.isInZone(region, c.zone) {
-		return r.cfg.Remote.ListRooms(ctx, region, q)
+		return listCall.Ask(ctx, r, region, q)
 	}
 
 	found := &logpb.ListedRooms{More: true}
 	q = proto.CloneOf(q)
 	q.After = c.unpinned
 	for found.GetMore() && len(found.GetRooms()) < int(q.GetLimit()) {
-		page, err := r.cfg.Remote.ListRooms(ctx, region, q)
+		page, err := listCall.Ask(ctx, r, region, q)
 		if err != nil {
 			return nil, err
 		}

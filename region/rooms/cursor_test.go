@@ -5,20 +5,27 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/internal/zones"
+	"github.com/parley-chat/parley/region/peers"
 )
 
 // remoteRooms is a region that lists some rooms, and records the positions that it is sent.
 type remoteRooms struct {
-	Remote
+	peers.Links
 
 	rooms []*logpb.ListedRoom
 	sent  []string
 }
 
-func (r *remoteRooms) ListRooms(_ context.Context, _ string, q *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+func (r *remoteRooms) Conn(string) (grpc.ClientConnInterface, error) {
+	return regiontest.Answer(r.list)
+}
+
+func (r *remoteRooms) list(_ context.Context, q *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
 	r.sent = append(r.sent, string(q.GetAfter()))
 	page := &logpb.ListedRooms{}
 	for _, room := range r.rooms {
@@ -36,7 +43,7 @@ func listed(name, zone string) *logpb.ListedRoom {
 func TestCursorKeepsAPinnedRoomsNameInItsZone(t *testing.T) {
 	art, budget, tea := listed("art", ""), listed("budget", "us"), listed("tea", "")
 	remote := &remoteRooms{rooms: []*logpb.ListedRoom{art, budget, tea, listed("zoo", "")}}
-	r := New(Config{Region: "aa", Zones: zones.New("aa", nil, nil), Remote: remote})
+	r := New(Config{Region: "aa", Zones: zones.New("aa", nil, nil), Peers: peers.New("aa", nil, remote)})
 	r.cfg.Zones.Set(map[string][]string{"eu": {"aa", "bb"}, "us": {"aa", "cc"}})
 
 	c, err := parseCursor(cursor{}.advance([]*logpb.ListedRoom{art, budget, listed("layoffs", "eu")}).String())

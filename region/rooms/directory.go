@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -101,6 +102,14 @@ func (r *Rooms) listEverywhere(
 	}
 	slices.Sort(unreachable)
 	return merge(pages, int(q.GetLimit())), unreachable
+}
+
+var listCall = regioncall.Declare("/parley.link.v1.Region/ListRooms", (*Rooms).serveList,
+	regioncall.Policy{Timeout: regionTimeout, Callers: regioncall.NamedRegion, Unreachable: regioncall.LeftOut})
+
+// serveList is ListHere for another region.
+func (r *Rooms) serveList(ctx context.Context, q *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+	return r.ListHere(ctx, q), nil
 }
 
 // ListHere merges the pages of this region's shards.

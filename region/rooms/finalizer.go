@@ -12,6 +12,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -157,9 +159,38 @@ func (f *finalizer) askConfirmation(ctx context.Context, region string) (confirm
 
 	end := f.round.ends[region]
 	if end.GetOrigin() == "" || !state.SameLog(end.GetOrigin(), read.GetOrigin()) { // it may have been recovered since
-		end, err = f.cfg.Remote.Confirm(ctx, region, f.number, len(f.cfg.Shards), f.round.upto)
+		end, err = confirmCall.Ask(ctx, f.cfg.Peers.Caller(), region, &querypb.ConfirmRequest{
+			Region: f.cfg.Region,
+			Shard:  uint32(f.number),
+			Shards: uint32(len(f.cfg.Shards)),
+			Origin: f.round.upto.GetOrigin(),
+			Row:    f.round.upto.GetRow(),
+		})
 	}
 	return confirmation{end, state.HasReached(read, end)}, err
+}
+
+var confirmCall = regioncall.Declare("/parley.link.v1.Region/Confirm", (*Rooms).serveConfirmation,
+	regioncall.Policy{Timeout: confirmTimeout, Callers: regioncall.NamedRegion, Unreachable: regioncall.Fails})
+
+// serveConfirmation returns the end of a shard's log, once that has replicated the caller's log up to a position. Until
+// then the result is empty.
+func (r *Rooms) serveConfirmation(ctx context.Context, q *querypb.ConfirmRequest) (*logpb.LinkPosition, error) {
+	sh, err := r.cfg.Shards.Requested(r.cfg.Region, q)
+	if err != nil {
+		return nil, err
+	}
+
+	c, err := sh.Confirmation(ctx, q.GetRegion())
+	if err != nil {
+		return nil, err
+	}
+	if !state.HasReached(c.Read, &logpb.LinkPosition{Origin: q.GetOrigin(), Row: q.GetRow()}) {
+		return &logpb.LinkPosition{}, nil
+	}
+
+	bootstrap, err := sh.Bootstrap(ctx)
+	return &logpb.LinkPosition{Origin: bootstrap.GetOrigin(), Row: c.LastRow}, err
 }
 
 func (f *finalizer) finalize(ctx context.Context, rooms []*logpb.HiddenRoom) error {

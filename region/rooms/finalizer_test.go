@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -13,13 +14,13 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 // otherRegion is the only linked region, zz. It gives the same answer to each request for a confirmation.
 type otherRegion struct {
 	peers.Links
-	Remote
 
 	end *logpb.LinkPosition
 	err error
@@ -29,8 +30,10 @@ const otherOrigin = "zz.1"
 
 func (*otherRegion) Names() []string { return []string{"zz"} }
 
-func (o *otherRegion) Confirm(context.Context, string, int, int, *logpb.LinkPosition) (*logpb.LinkPosition, error) {
-	return o.end, o.err
+func (o *otherRegion) Conn(string) (grpc.ClientConnInterface, error) {
+	return regiontest.Answer(func(context.Context, *querypb.ConfirmRequest) (*logpb.LinkPosition, error) {
+		return o.end, o.err
+	})
 }
 
 // deletion is a hidden room with its finalizer.
@@ -47,7 +50,7 @@ func newDeletion(t *testing.T) *deletion {
 	bootstrap, err := shards[0].Bootstrap(t.Context())
 	require.NoError(t, err)
 	name := event.RegionOf(bootstrap.GetOrigin())
-	cfg := Config{Region: name, Shards: shards, Peers: peers.New(name, shards, other), Remote: other}
+	cfg := Config{Region: name, Shards: shards, Peers: peers.New(name, shards, other)}
 	d := &deletion{newFinalizer(cfg, 0), t, other, event.KeyedRoom("ann", "tea")}
 	d.replicate(&logpb.ReplicationBatch{Origin: otherOrigin, Reconciliation: &logpb.Reconciliation{Done: true}})
 	regiontest.Execute(t, d.shard, &logpb.Command{CreateConversation: &logpb.ConversationChange{

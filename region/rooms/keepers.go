@@ -47,7 +47,7 @@ func (r *Rooms) checkKeepers(
 		case slices.Contains(unreachable, c.region): // don't wait for it twice
 			return &logpb.ListedRooms{Incomplete: true}, nil
 		}
-		return r.cfg.Remote.ListRooms(ctx, c.region, q)
+		return listCall.Ask(ctx, r, c.region, q)
 	}
 
 	checks := r.checksFor(rooms)

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/internal/zones"
@@ -14,18 +16,18 @@ import (
 
 // answeringRegions are the regions bb and cc, each with its answer to any query.
 type answeringRegions struct {
-	Remote
+	peers.Links
 
 	answers map[string]*logpb.ListedRooms
 }
 
-func (a answeringRegions) ListRooms(_ context.Context, region string, _ *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
-	return a.answers[region], nil
+func (a answeringRegions) Conn(region string) (grpc.ClientConnInterface, error) {
+	return regiontest.Answer(func(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
+		return a.answers[region], nil
+	})
 }
 
-type linksToBBAndCC struct{ peers.Links }
-
-func (linksToBBAndCC) Names() []string { return []string{"bb", "cc"} }
+func (answeringRegions) Names() []string { return []string{"bb", "cc"} }
 
 // aa keeps a room that bb has had. It knows nothing of cc.
 func TestAKeptRoomIsListedOnlyIfTheOtherCopiesConfirmIt(t *testing.T) {
@@ -50,12 +52,11 @@ func TestAKeptRoomIsListedOnlyIfTheOtherCopiesConfirmIt(t *testing.T) {
 		"someone has just joined":      {bb: upTo(5), cc: live(event.SettingPublic), inDoubt: []string{"cc"}},
 		"it lives on as a private one": {bb: upTo(6), cc: live(event.SettingPrivate)},
 	} {
-		others := peers.New("aa", nil, linksToBBAndCC{})
+		others := peers.New("aa", nil, answeringRegions{answers: map[string]*logpb.ListedRooms{"bb": c.bb, "cc": c.cc}})
 		r := New(Config{
 			Region: "aa",
 			Peers:  others,
 			Zones:  zones.New("aa", nil, others),
-			Remote: answeringRegions{answers: map[string]*logpb.ListedRooms{"bb": c.bb, "cc": c.cc}},
 		})
 		kept := &logpb.ListedRoom{Region: "aa", IsKept: true, Heads: upTo(5).GetHeads(), OtherRegions: []string{"bb"}}
 		listed, unreachable := r.checkKeepers(t.Context(), logpb.RoomsQuery_PUBLIC, []*logpb.ListedRoom{kept}, nil)

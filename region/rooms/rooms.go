@@ -2,9 +2,11 @@ package rooms
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -12,21 +14,10 @@ import (
 	"github.com/parley-chat/parley/region/internal/invitations"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
-
-// Remote sends requests about rooms to another region.
-type Remote interface {
-	// ListRooms asks a region to run Rooms.ListHere.
-	ListRooms(ctx context.Context, region string, q *logpb.RoomsQuery) (*logpb.ListedRooms, error)
-	// ChangeRoom asks a region to run Rooms.ChangeHere.
-	ChangeRoom(ctx context.Context, region string, command *logpb.Command) error
-	// Confirm returns the end of a shard's log in a region, once that region has replicated this region's log up to a
-	// position. Until then the result is empty.
-	Confirm(
-		ctx context.Context, region string, shard, shards int, upto *logpb.LinkPosition,
-	) (*logpb.LinkPosition, error)
-}
 
 // Config has the parts of a region that Rooms uses.
 type Config struct {
@@ -35,14 +26,17 @@ type Config struct {
 	Peers       *peers.Peers
 	Zones       *zones.Zones
 	Invitations *invitations.Invitations
-	Remote      Remote // nil if the region never has links
 }
 
 // Rooms lists and changes rooms, whichever regions store them.
-type Rooms struct{ cfg Config }
+type Rooms struct {
+	regioncall.Caller
+
+	cfg Config
+}
 
 // New returns the Rooms of a region.
-func New(cfg Config) *Rooms { return &Rooms{cfg} }
+func New(cfg Config) *Rooms { return &Rooms{Caller: cfg.Peers.Caller(), cfg: cfg} }
 
 // Join adds a user to a public room. If another region has the room, its replica arrives here a moment later.
 func (r *Rooms) Join(ctx context.Context, conv event.Conv, member *logpb.Member) error {
@@ -146,15 +140,33 @@ func errUnreachable(regions []string) error {
 	return fmt.Errorf("%w: cannot list the rooms of %s", shard.ErrUnavailable, strings.Join(regions, ", "))
 }
 
+var changeCall = regioncall.Declare("/parley.link.v1.Region/ChangeRoom", (*Rooms).serveChange,
+	regioncall.Policy{Timeout: shard.Timeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
+
+// changeIn runs administer_room or join_default_room in a region, which may be this one.
 func (r *Rooms) changeIn(ctx context.Context, region string, command *logpb.Command) error {
 	if region == r.cfg.Region {
-		return r.ChangeHere(ctx, command)
+		return r.changeHere(ctx, command)
 	}
-	return r.cfg.Remote.ChangeRoom(ctx, region, command)
+
+	reply, err := changeCall.Ask(ctx, r, region, command)
+	if reply.GetCode() != "" {
+		return state.DecodeRefusal(coded.Code(reply.GetCode()), reply.GetMessage(), reply.GetDetail())
+	}
+	return err
 }
 
-// ChangeHere runs an administrator's change of a room of this region, or adds newcomers to it.
-func (r *Rooms) ChangeHere(ctx context.Context, command *logpb.Command) error {
+// serveChange is changeHere for another region.
+func (r *Rooms) serveChange(ctx context.Context, command *logpb.Command) (*querypb.ChangeRoomReply, error) {
+	err := r.changeHere(ctx, command)
+	if e, ok := errors.AsType[*coded.Error](err); ok { // 1.3.0 needs it in the reply
+		return &querypb.ChangeRoomReply{Code: string(e.Code), Message: e.Message, Detail: e.Detail()}, nil
+	}
+	return &querypb.ChangeRoomReply{}, err
+}
+
+// changeHere runs an administrator's change of a room of this region, or adds newcomers to it.
+func (r *Rooms) changeHere(ctx context.Context, command *logpb.Command) error {
 	if joins := command.GetJoinDefaultRoom(); joins != nil {
 		return r.addNewcomers(ctx, joins)
 	}

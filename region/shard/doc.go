@@ -1,9 +1,9 @@
 // Package shard is the client of a region's commit log. A Shard appends commands, reads feeds and runs queries,
 // whichever node leads it.
 //
-// Each query is one value that has the caller's half and the leader's half: see query.go. Queries are filed by feature,
-// next to the methods of Shard that run them. A Gathering sends several in one request to each leader, which answers
-// them from one snapshot.
+// Each query is one value that has the caller's half and the leader's half: see query.go and declare.go. Queries are
+// filed by feature, next to the methods of Shard that run them. A Gathering sends several in one request to each
+// leader, which answers them from one snapshot.
 //
 // A voter admits only a few bulk queries at a time (package admission). A query waits for its turn there only if its
 // context names a client's user (WithReader), and a request to another region passes that name on.

@@ -3,7 +3,6 @@ package shard
 import (
 	"context"
 	"fmt"
-	"reflect"
 	"sync/atomic"
 
 	"github.com/parley-chat/parley/region/commitlog"
@@ -104,7 +103,7 @@ func (gatheredAnswerer) answer(ctx context.Context, s Shard, r *request) (*reply
 
 // decodeCall returns the query in a request, or nil if it is unknown or invalid.
 func decodeCall(r *request) gatheredCall {
-	if q := answerers[reflect.TypeOf(r.GetOf())]; q != nil {
+	if q := answerers[keyOf(r)]; q != nil {
 		return q.decode(r)
 	}
 	return nil

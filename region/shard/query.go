@@ -55,18 +55,26 @@ type answerer interface {
 	decode(*request) gatheredCall
 }
 
-// answerers has the registered queries by their field of AskRequest. It does not change after initialization.
-var answerers = map[reflect.Type]answerer{reflect.TypeFor[*querypb.AskRequest_Gathered](): gatheredAnswerer{}}
+// queryKey identifies a query by its field of AskRequest, and by its name if it is a NamedQuery.
+type queryKey struct {
+	field reflect.Type
+	name  string
+}
 
-// register makes Answer serve a query, under the field of AskRequest that its encodeRequest sets. It panics if that
-// field already has a query.
+func keyOf(r *request) queryKey { return queryKey{reflect.TypeOf(r.GetOf()), r.GetNamed().GetName()} }
+
+// answerers has the registered queries. It does not change after initialization.
+var answerers = map[queryKey]answerer{{field: reflect.TypeFor[*querypb.AskRequest_Gathered]()}: gatheredAnswerer{}}
+
+// register makes Answer serve a query, under the key of the request that it encodes. It panics if that key already has
+// a query. New queries use declare.
 func register[A, R any](q query[A, R]) *query[A, R] {
 	var args A
-	field := reflect.TypeOf(q.encodeRequest(args).GetOf())
-	if answerers[field] != nil {
-		panic(fmt.Sprintf("shard: two queries are registered for %v", field))
+	key := keyOf(q.encodeRequest(args))
+	if answerers[key] != nil {
+		panic(fmt.Sprintf("shard: two queries are registered for %v %s", key.field, key.name))
 	}
-	answerers[field] = &q
+	answerers[key] = &q
 	return &q
 }
 
@@ -101,7 +109,7 @@ func (q *query[A, R]) answer(ctx context.Context, s Shard, r *request) (*reply, 
 
 // Answer serves a query from another node. A query that this version does not know fails with ErrUnsupported.
 func (s Shard) Answer(ctx context.Context, r *querypb.AskRequest) (*querypb.AskReply, error) {
-	q := answerers[reflect.TypeOf(r.GetOf())]
+	q := answerers[keyOf(r)]
 	if q == nil {
 		return nil, ErrUnsupported
 	}

@@ -2,7 +2,6 @@ package shard
 
 import (
 	"context"
-	"reflect"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -11,6 +10,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/parley-chat/parley/region/commitlog"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 func TestEachFieldOfAskRequestHasAQuery(t *testing.T) {
@@ -18,15 +18,18 @@ func TestEachFieldOfAskRequestHasAQuery(t *testing.T) {
 	for i := range fields.Len() {
 		r, field := &request{}, fields.Get(i)
 		r.ProtoReflect().Set(field, r.ProtoReflect().NewField(field))
-		require.Contains(t, answerers, reflect.TypeOf(r.GetOf()), "register a query for %s", field.Name())
+		if r.GetNamed() == nil {
+			require.Contains(t, answerers, keyOf(r), "register a query for %s", field.Name())
+		}
 	}
-	require.Len(t, answerers, fields.Len(), "the encodeRequest of a query sets no field")
+	for key := range answerers {
+		require.NotNil(t, key.field, "the encodeRequest of a query sets no field")
+	}
 }
 
 func TestASecondQueryForAFieldIsRejected(t *testing.T) {
-	require.PanicsWithValue(t, "shard: two queries are registered for *querypb.AskRequest_Home", func() {
-		register(*homeQuery)
-	})
+	require.Panics(t, func() { register(*homeQuery) })
+	require.Panics(t, func() { declare("gone", goneQuery.read) })
 }
 
 // A node of a later version relies on this code to fall back to older queries.
@@ -35,6 +38,9 @@ func TestUnknownQueryIsUnimplemented(t *testing.T) {
 	r := &request{}
 	require.NoError(t, r.UnmarshalVT(protowire.AppendVarint(protowire.AppendTag(nil, unknownField, 0), 1)))
 	_, err := Shard{}.Answer(t.Context(), r)
+	require.Equal(t, codes.Unimplemented, status.Code(ToStatus(err)))
+
+	_, err = Shard{}.Answer(t.Context(), &request{Of: &querypb.AskRequest_Named{Named: &querypb.NamedQuery{Name: "new"}}})
 	require.Equal(t, codes.Unimplemented, status.Code(ToStatus(err)))
 }
 

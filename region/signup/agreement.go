@@ -11,6 +11,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -18,27 +19,20 @@ import (
 var ErrNotRegistered = errors.New("no user has this name, and only registration creates users " +
 	"(auth.accounts.registration_only)")
 
-// Remote sends requests about the agreement to another region.
-type Remote interface {
-	// SignUp asks a region to run Agreement.Answer for a shard.
-	SignUp(ctx context.Context, region string, shard int) (*logpb.SignUpReply, error)
-	// CopyNames merges the accounts, profiles and bindings of a region's shard into this region's.
-	CopyNames(ctx context.Context, region string, shard int) error
-}
-
 // Agreement is this region's part in the agreement on which regions a registration needs.
 type Agreement struct {
+	regioncall.Caller
+
 	name   string // of this region
 	shards shard.Set
 	peers  *peers.Peers
-	remote Remote // nil if the region never has links
 
 	isConfigured atomic.Bool
 }
 
 // New returns the Agreement of the named region.
-func New(name string, shards shard.Set, p *peers.Peers, remote Remote) *Agreement {
-	return &Agreement{name: name, shards: shards, peers: p, remote: remote}
+func New(name string, shards shard.Set, p *peers.Peers) *Agreement {
+	return &Agreement{Caller: p.Caller(), name: name, shards: shards, peers: p}
 }
 
 // Configure sets auth.accounts.registration_only.

@@ -10,10 +10,10 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/job"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -165,20 +165,25 @@ func checkReply(region string, reply *logpb.SignUpReply, list []string, isSecond
 	return nil
 }
 
+var signUpCall = regioncall.Declare("/parley.link.v1.Region/SignUp", (*Agreement).answer,
+	regioncall.Policy{Timeout: askTimeout, Callers: regioncall.NamedRegion, Unreachable: regioncall.Fails})
+
 // ask returns the reply of another region.
 func (a *Agreement) ask(ctx context.Context, region string, number int) (*logpb.SignUpReply, error) {
-	ctx, cancel := progress.WithTimeout(ctx, askTimeout)
-	defer cancel()
-
-	reply, err := a.remote.SignUp(ctx, region, number)
+	q := &logpb.SignUpRequest{Region: a.name, Shard: uint32(number), Shards: uint32(len(a.shards))}
+	reply, err := signUpCall.Ask(ctx, a, region, q)
 	if err != nil {
 		return nil, fmt.Errorf("%s doesn't respond: %w", region, err)
 	}
 	return reply, nil
 }
 
-// Answer tells another region where one of this region's shards stands.
-func (a *Agreement) Answer(ctx context.Context, sh shard.Shard) (*logpb.SignUpReply, error) {
+// answer tells another region where one of this region's shards stands.
+func (a *Agreement) answer(ctx context.Context, q *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
+	sh, err := a.shards.Requested(a.name, q)
+	if err != nil {
+		return nil, err
+	}
 	b, err := sh.Bootstrap(ctx)
 	if err != nil {
 		return nil, err
@@ -214,5 +219,5 @@ func (a *Agreement) learnNames(ctx context.Context, region string, number int, o
 		})
 	}
 
-	return a.remote.CopyNames(ctx, region, number)
+	return a.peers.CopyNames(ctx, region, number)
 }

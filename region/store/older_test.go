@@ -6,24 +6,31 @@ import (
 
 	"github.com/jackc/pgx/v5"
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
+	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 // startOtherRegion is another region with events from before this one had a replica.
 type startOtherRegion struct {
-	region.OtherRegions
+	peers.Links
 	said []*event.Event
 }
 
 func (*startOtherRegion) Names() []string { return []string{"eu-west"} }
 
 func (*startOtherRegion) Info(string) peers.Info { return peers.Info{} }
+
+func (o *startOtherRegion) Conn(at string) (grpc.ClientConnInterface, error) {
+	return servePages(at, o.Page)
+}
 
 func (o *startOtherRegion) Page(_ context.Context, _ string, _ event.Conv, q history.Request) (history.Page, error) {
 	page := history.Page{}
@@ -201,4 +208,16 @@ func TestRepeatedReadsOfMissingContentWriteOnce(t *testing.T) {
 		st.ReportMissing(t.Context(), 0, room)
 		require.Len(t, rows(t, url, "DELETE FROM older RETURNING done"), written)
 	}
+}
+
+// servePages returns the connection to a region that responds to requests for pages.
+func servePages(
+	at string, read func(context.Context, string, event.Conv, history.Request) (history.Page, error),
+) (grpc.ClientConnInterface, error) {
+	answer := func(ctx context.Context, conv event.Conv, q history.Request) (history.Page, error) {
+		return read(ctx, at, conv, q)
+	}
+	return regiontest.Answer(func(ctx context.Context, q *querypb.PageRequest) (*querypb.PageReply, error) {
+		return history.ServePage(ctx, q, answer)
+	})
 }

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"google.golang.org/grpc"
 
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/test/storetest"
@@ -205,6 +206,8 @@ type slowRegion struct {
 	*startOtherRegion
 	isReady chan struct{}
 }
+
+func (o slowRegion) Conn(at string) (grpc.ClientConnInterface, error) { return servePages(at, o.Page) }
 
 func (o slowRegion) Page(ctx context.Context, name string, conv event.Conv, q history.Request) (history.Page, error) {
 	select {

@@ -11,7 +11,18 @@ import (
 )
 
 var activityFrames = []declaration{
-	declare(listActivity, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/activity"),
+	declare(listActivity, parallel, readPolicy.Costing(ListCost).WithParticipants()).
+		reads(gatherActivity).
+		route("GET /v1/activity"),
+}
+
+// gatherActivity adds the queries of listActivity. It leaves out one that probably has further arguments: for a later
+// page, or in a sync that asks for blocks.
+func gatherActivity(g gathering, f *wire.ListActivity) {
+	g.BlocksBy(g.session.User)
+	if g.sync.Blocks == nil && f.After == "" {
+		g.Activity(g.session.activityQuery(f))
+	}
 }
 
 // listActivity returns a page of the user's mentions, thread replies and reactions.

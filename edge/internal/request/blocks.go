@@ -15,6 +15,7 @@ var blockFrames = []declaration{
 	declare(block, serial, changePolicy.WithParticipants()).route("PUT /v1/conversations/{conv}/block"),
 	declare(unblock, serial, changePolicy.WithParticipants()).route("DELETE /v1/conversations/{conv}/block"),
 	declare(listBlocks, parallel, readPolicy.For(policy.UnlimitedBots).Costing(ListCost).WithParticipants()).
+		reads(func(g gathering, _ *wire.ListBlocks) { g.BlocksBy(g.session.User) }).
 		route("GET /v1/blocks"),
 }
 

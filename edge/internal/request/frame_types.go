@@ -64,6 +64,8 @@ type frameType struct {
 	// load returns the priority of a frame and the room that it loads, if these are not Policy.Priority and its field
 	// Conv. It may be nil.
 	load func(*Session, wire.ClientFrame) (policy.Priority, event.Conv)
+	// reads adds the first queries that handle makes. It is nil unless the frame can be a part of a sync.
+	reads func(gathering, wire.ClientFrame)
 }
 
 // handler processes an admitted frame. It returns the response, or nil if the frame has none or gets it later. An error
@@ -152,6 +154,12 @@ func (b builder[F]) changesIf(isChange func(F) bool) builder[F] {
 // load sets frameType.load.
 func (b builder[F]) load(load func(*Session, F) (policy.Priority, event.Conv)) builder[F] {
 	b.frameType.load = func(s *Session, f wire.ClientFrame) (policy.Priority, event.Conv) { return load(s, f.(F)) }
+	return b
+}
+
+// reads sets frameType.reads.
+func (b builder[F]) reads(add func(gathering, F)) builder[F] {
+	b.frameType.reads = func(g gathering, f wire.ClientFrame) { add(g, f.(F)) }
 	return b
 }
 

@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	gotoken "go/token"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"testing"
 	"time"
@@ -133,4 +134,15 @@ func TestReadsWithoutAMembershipCheck(t *testing.T) {
 		}
 	}
 	require.ElementsMatch(t, []string{wire.TypeRooms, wire.TypeListBots, wire.TypeSignal}, unchecked)
+}
+
+func TestEachPartOfASyncDeclaresWhatItReads(t *testing.T) {
+	parts := 0
+	for field := range reflect.TypeFor[wire.Sync]().Fields() {
+		if part, ok := reflect.Zero(field.Type).Interface().(wire.ClientFrame); ok {
+			require.NotNil(t, frameTypes[part.Type()].reads, part.Type())
+			parts++
+		}
+	}
+	require.Positive(t, parts)
 }

@@ -19,6 +19,7 @@ import (
 var notificationFrames = []declaration{
 	declare(changeSettings, serial, changePolicy.Costing(5).WithParticipants()).
 		withoutReplica().
+		reads(func(g gathering, _ *wire.Notify) { g.Notifications(g.session.User) }).
 		route("PATCH /v1/notifications"),
 	declare(addPushSubscription, serial, changePolicy.Costing(5).WithParticipants()).
 		route("POST /v1/notifications/subscriptions"),

@@ -13,6 +13,7 @@ var pinFrames = []declaration{
 	declare(pin, serial, roomEventPolicy).route("PUT /v1/conversations/{conv}/pins/{origin}/{seq}"),
 	declare(unpin, serial, roomEventPolicy).route("DELETE /v1/conversations/{conv}/pins/{origin}/{seq}"),
 	declare(listPins, parallel, readPolicy.Costing(ListCost).WithParticipants()).
+		reads(func(g gathering, f *wire.ListPins) { g.Pins(f.Conv, g.session.User) }).
 		route("GET /v1/conversations/{conv}/pins"),
 }
 

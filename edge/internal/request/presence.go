@@ -12,6 +12,7 @@ import (
 var presenceFrames = []declaration{
 	declare(watch, afterChanges, statusPolicy.WithParticipants()).
 		extraCost(func(f *wire.Watch) int { return len(f.Users) - 1 }).
+		reads(func(g gathering, f *wire.Watch) { g.Contacts(g.session.User, f.Users) }).
 		route("GET /v1/presence"),
 	declare(unwatch, afterChanges, noticePolicy.WithParticipants()),
 }

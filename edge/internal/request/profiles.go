@@ -24,6 +24,7 @@ var profileFrames = []declaration{
 	declare(setProfile, serial, changePolicy.For(policy.AllBots).Costing(5)).route("PATCH /v1/profile"),
 	declare(getProfiles, parallel, readPolicy.WithParticipants()).
 		extraCost(func(f *wire.GetProfiles) int { return len(f.Users) / 10 }).
+		reads(func(g gathering, f *wire.GetProfiles) { g.Profiles(f.Users) }).
 		route("GET /v1/users"),
 	declare(findUsers, parallel, readPolicy.For(policy.UnlimitedBots).Costing(searchCost)).
 		route("GET /v1/users/search"),

@@ -146,33 +146,24 @@ func (x *syncRequest) enterReadQueue() (context.Context, *admission.Ticket) {
 	return x.Context, nil
 }
 
-// gather returns the first queries that the handlers of the parts will make.
-func (x *syncRequest) gather(watch *hub.PendingWatch) *shard.Gathering {
-	g := shard.Set(x.Region.Shards()).Gather()
-	if watch != nil {
-		g.Contacts(x.User, x.frame.Watch.Users)
-	}
+// gathering collects the first queries that the parts of a sync will make.
+type gathering struct {
+	*shard.Gathering
 
-	for _, part := range x.reads {
-		switch f := part.frame.(type) {
-		case *wire.ListThreads:
-			g.Threads(x.threadsQuery(f))
-		case *wire.ListActivity:
-			g.BlocksBy(x.User)
-			if x.frame.Blocks == nil && f.After == "" { // otherwise the query probably has further arguments
-				g.Activity(x.activityQuery(f))
-			}
-		case *wire.Notify:
-			g.Notifications(x.User)
-		case *wire.ListPins:
-			g.Pins(f.Conv, x.User)
-		case *wire.GetProfiles:
-			g.Profiles(f.Users)
-		case *wire.ListBlocks:
-			g.BlocksBy(x.User)
-		}
+	session *Session
+	sync    *wire.Sync
+}
+
+// gather returns the queries that the parts declare.
+func (x *syncRequest) gather(watch *hub.PendingWatch) *shard.Gathering {
+	g := gathering{Gathering: shard.Set(x.Region.Shards()).Gather(), session: x.Session, sync: x.frame}
+	if watch != nil {
+		x.watch.frameType.reads(g, x.watch.frame)
 	}
-	return g
+	for _, part := range x.reads {
+		part.frameType.reads(g, part.frame)
+	}
+	return g.Gathering
 }
 
 // read responds to a part other than the watch. It returns the digest of the response, or "" if that isn't worth

@@ -26,7 +26,9 @@ var threadFrames = []declaration{
 		changesIf(marksThread).
 		fixedRoute("GET /v1/conversations/{conv}/threads/{origin}/{seq}", `{"follow":null,"upto":null}`).
 		route("PUT /v1/conversations/{conv}/threads/{origin}/{seq}"),
-	declare(listThreads, parallel, readPolicy.Costing(ListCost).WithParticipants()).route("GET /v1/threads"),
+	declare(listThreads, parallel, readPolicy.Costing(ListCost).WithParticipants()).
+		reads(func(g gathering, f *wire.ListThreads) { g.Threads(g.session.threadsQuery(f)) }).
+		route("GET /v1/threads"),
 }
 
 const (

@@ -19,8 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/docs"
-	"github.com/parley-chat/parley/internal/server/regioncall"
-	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region"
@@ -28,6 +27,7 @@ import (
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -48,10 +48,12 @@ func (s *failingShard) AppendSync(ctx context.Context, cmd *logpb.Command) (stat
 func newAuditedBackend(t *testing.T) (*Backend, *failingShard) {
 	t.Helper()
 	sh := &failingShard{Client: regiontest.Open(t, 1, nil)[0].Client}
+	r := region.New("aa", []shard.Shard{{Client: sh}}, nil)
 	b := &Backend{
-		Host: regioncall.Host{
+		Host: hosting.Host{
+			Caller:     r.Peers.Caller(),
 			RegionName: "aa",
-			Region:     region.New("aa", []shard.Shard{{Client: sh}}, nil),
+			Region:     r,
 			Logger:     slog.New(slog.DiscardHandler),
 		},
 		Now: time.Now,
@@ -311,15 +313,15 @@ func TestMembersOfAPinnedRoomStayInItsZone(t *testing.T) {
 		Zone:    &logpb.Zone{Name: "eu", Regions: []string{"aa"}},
 	}})
 	require.NoError(t, err)
-	service := &regioncall.Service{}
-	service.SetHandlers(b.RegionCalls())
+	calls, conn := regiontest.ServeCalls(t)
+	calls.Serve(b)
 	for asking, want := range map[string]string{
 		"aa": `{"members":[{"user":"ann","home":"aa","role":"owner"}]}`,
 		"bb": "null",
 	} {
-		q := &adminpb.CallRequest{Region: asking, Name: "members", Json: []byte(`{"room":"` + room.String() + `"}`)}
-		reply, err := service.Call(t.Context(), q)
-		require.NoError(t, err)
+		q := &querypb.CallRequest{Region: asking, Name: "members", Json: []byte(`{"room":"` + room.String() + `"}`)}
+		reply := &querypb.CallReply{}
+		require.NoError(t, conn.Invoke(t.Context(), "/parley.admin.v1.Admin/Call", q, reply))
 		require.JSONEq(t, want, string(reply.GetJson()), asking)
 	}
 }

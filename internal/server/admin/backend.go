@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/follow"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/internal/transport/wan"
@@ -26,7 +26,7 @@ import (
 
 // Backend has the parts of a node that the handlers use.
 type Backend struct {
-	regioncall.Host
+	hosting.Host
 
 	Node             string
 	ConfiguredVoters int // the number of voters in log.voters

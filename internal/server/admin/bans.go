@@ -5,13 +5,13 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -19,7 +19,7 @@ var (
 	banRoute   = route{"/rooms/ban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).ban)}
 	unbanRoute = route{"/rooms/unban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).unban)}
 	bansRoute  = route{"/rooms/bans", readAccess, roomsOnly, jsonHandler((*Backend).bans)}
-	bansCall   = regioncall.Declare(calls, "bans", (*Backend).bansHere)
+	bansCall   = regioncall.DeclareJSON("bans", (*Backend).bansHere, listTimeout)
 )
 
 type banRequest struct {
@@ -72,11 +72,11 @@ func (c *Client) Bans(ctx context.Context, req MembersRequest) (BanPage, error) 
 }
 
 func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	if err != nil {
 		return none, err
 	}
-	if err := problem.CheckUser(req.User); err != nil {
+	if err := hosting.CheckUser(req.User); err != nil {
 		return none, err
 	}
 	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
@@ -86,8 +86,8 @@ func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err e
 }
 
 func (b *Backend) unban(ctx context.Context, req unbanRequest) (result BanResult, err error) {
-	conv, err := problem.ParseRoom(req.Room)
-	if err = cmp.Or(err, problem.CheckUser(req.User)); err != nil {
+	conv, err := hosting.ParseRoom(req.Room)
+	if err = cmp.Or(err, hosting.CheckUser(req.User)); err != nil {
 		return result, err
 	}
 	if err := b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false)); err != nil {
@@ -100,7 +100,7 @@ func (b *Backend) unban(ctx context.Context, req unbanRequest) (result BanResult
 
 // bans asks the region to which a ban would go. Any former replica of an empty room would respond, with older bans.
 func (b *Backend) bans(ctx context.Context, req MembersRequest) (page *BanPage, err error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	if err != nil {
 		return nil, err
 	}
@@ -111,14 +111,14 @@ func (b *Backend) bans(ctx context.Context, req MembersRequest) (page *BanPage, 
 		page, err = bansCall.In(ctx, b, region, req)
 	}
 	if page == nil && err == nil {
-		err = problem.NoRoom(b.RegionName)
+		err = hosting.NoRoom(b.RegionName)
 	}
 	return page, err
 }
 
 // bansHere returns nil if this region does not follow the room.
 func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	if err != nil {
 		return nil, err
 	}

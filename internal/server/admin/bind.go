@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
@@ -129,7 +129,7 @@ func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindR
 
 // checkSignInName returns an error unless a built-in or single sign-on account can have a name.
 func checkSignInName(user string) error {
-	if err := problem.CheckUser(user); err != nil {
+	if err := hosting.CheckUser(user); err != nil {
 		return err
 	}
 	if state.MayBeBot(user) {

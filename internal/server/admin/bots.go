@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -38,7 +38,7 @@ func (c *Client) Bots(ctx context.Context, user string) (BotList, error) {
 
 func (b *Backend) bots(ctx context.Context, req userRequest) (BotList, error) {
 	list := BotList{Bots: []Bot{}}
-	if err := problem.CheckUser(req.User); err != nil {
+	if err := hosting.CheckUser(req.User); err != nil {
 		return list, err
 	}
 

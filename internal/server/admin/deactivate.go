@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/accounts"
 )
@@ -63,7 +63,7 @@ func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
 
 // applyDeactivation deactivates a user. It continues if the operator disconnects, so that no shard is left out.
 func (b *Backend) applyDeactivation(ctx context.Context, req deactivateRequest) error {
-	if err := cmp.Or(problem.CheckUser(req.User), b.checkClock()); err != nil {
+	if err := cmp.Or(hosting.CheckUser(req.User), b.checkClock()); err != nil {
 		return err
 	}
 
@@ -83,7 +83,7 @@ func (c *Client) Reactivate(ctx context.Context, user string) (AccountResult, er
 }
 
 func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := cmp.Or(problem.CheckUser(req.User), b.checkClock()); err != nil {
+	if err := cmp.Or(hosting.CheckUser(req.User), b.checkClock()); err != nil {
 		return AccountResult{}, err
 	}
 	now := b.Cluster.Time()

@@ -9,8 +9,9 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
+	"github.com/parley-chat/parley/internal/server/admin/adminpb"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 var (
@@ -113,7 +114,7 @@ func (b *Backend) debug(w http.ResponseWriter, r *http.Request) {
 }
 
 // Capture implements the gRPC service.
-func (s *NodeService) Capture(ctx context.Context, q *adminpb.CallRequest) (*adminpb.CallReply, error) {
+func (s *NodeService) Capture(ctx context.Context, q *querypb.CallRequest) (*querypb.CallReply, error) {
 	return captureCall.serve(ctx, s, q)
 }
 

@@ -7,13 +7,12 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/server/version"
 	"github.com/parley-chat/parley/internal/transport"
-	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var settingsCall = regioncall.Declare(calls, "settings", (*Backend).regionSettings)
+var settingsCall = regioncall.DeclareJSON("settings", (*Backend).regionSettings, StatusTimeout)
 
 // regionSettings is what one node tells other regions about its configuration.
 type regionSettings struct {
@@ -31,12 +30,8 @@ func (b *Backend) regionSettings(context.Context, struct{}) (regionSettings, err
 // askForSettings returns the settings of the regions that respond. It skips congested links, which would hold up the
 // whole status.
 func (b *Backend) askForSettings(ctx context.Context) map[string]regionSettings {
-	ask := func(ctx context.Context, region string) (regionSettings, error) {
-		return settingsCall.In(ctx, b, region, struct{}{})
-	}
-
 	all := make(map[string]regionSettings)
-	for _, a := range fanout.Each(ctx, StatusTimeout, slices.DeleteFunc(b.Links.Names(), b.Links.IsCongested), ask) {
+	for _, a := range settingsCall.InEach(ctx, b, slices.DeleteFunc(b.Links.Names(), b.Links.IsCongested), struct{}{}) {
 		if a.Err == nil {
 			all[a.From] = a.Value
 		}

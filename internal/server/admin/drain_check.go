@@ -7,15 +7,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 var (
 	// It needs full access, because it hands files over.
 	drainCheckRoute = route{"/drain/check", fullAccess, operatorsOnly, jsonHandler((*Backend).checkDrain)}
-	drainCheckCall  = regioncall.Declare(calls, "drain/check", (*Backend).checkDrainHere)
-	catchUpCall     = regioncall.Declare(calls, "drain/catch-up", (*Backend).catchUpHere)
+	drainCheckCall  = regioncall.DeclareJSON("drain/check", (*Backend).checkDrainHere, regioncall.Lengthy)
+	catchUpCall     = regioncall.DeclareJSON("drain/catch-up", (*Backend).catchUpHere, regioncall.Lengthy)
 )
 
 const (

@@ -6,13 +6,13 @@ import (
 	"math"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 var (
 	drainProgressRoute = route{"/drain/progress", readAccess, operatorsOnly, jsonHandler((*Backend).drainProgress)}
-	drainProgressCall  = regioncall.Declare(calls, "drain/progress", (*Backend).drainProgressHere)
+	drainProgressCall  = regioncall.DeclareJSON("drain/progress", (*Backend).drainProgressHere, drainReplyTimeout)
 )
 
 const (
@@ -40,8 +40,6 @@ func (b *Backend) drainProgress(ctx context.Context, req drainedRegion) (drainPr
 	if err := b.checkDrainable(req.Region); err != nil {
 		return drainProgress{}, err
 	}
-	ctx, cancel := context.WithTimeout(ctx, drainReplyTimeout)
-	defer cancel()
 	return drainProgressCall.In(ctx, b, req.Region, struct{}{})
 }
 

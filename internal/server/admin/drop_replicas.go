@@ -3,7 +3,7 @@ package admin
 import (
 	"context"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/replicas"
 )
@@ -30,7 +30,7 @@ func (c *Client) DropReplicas(ctx context.Context, req DropReplicasRequest) (Dro
 func (b *Backend) dropReplicas(ctx context.Context, req DropReplicasRequest) (result DropReplicasResult, err error) {
 	var room event.Conv
 	if req.Room != "" {
-		if room, err = problem.ParseRoom(req.Room); err != nil {
+		if room, err = hosting.ParseRoom(req.Room); err != nil {
 			return result, err
 		}
 	}

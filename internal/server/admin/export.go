@@ -7,10 +7,10 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/edge"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/problem"
 	"github.com/parley-chat/parley/region/storage"
 )
 

@@ -6,7 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -75,7 +75,7 @@ func (b *Backend) checkLimits(ctx context.Context, rt route, body []byte) error 
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 
-	if rt.limits.has(notAdministrator) && problem.CheckUser(t.User) == nil {
+	if rt.limits.has(notAdministrator) && hosting.CheckUser(t.User) == nil {
 		if err := b.checkNotAdministrator(ctx, t.User); err != nil {
 			return err
 		}

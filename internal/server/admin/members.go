@@ -5,14 +5,15 @@ import (
 	"context"
 	"slices"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
 	membersRoute = route{"/rooms/members", readAccess, roomsOnly, jsonHandler((*Backend).members)}
-	membersCall  = regioncall.Declare(calls, "members", (*Backend).membersHere)
+	membersCall  = regioncall.DeclareJSON("members", (*Backend).membersHere, shard.Timeout)
 )
 
 // MembersRequest selects a page of a room's members.
@@ -45,13 +46,13 @@ func (c *Client) Members(ctx context.Context, req MembersRequest) (MemberPage, e
 }
 
 func (b *Backend) members(ctx context.Context, req MembersRequest) (*MemberPage, error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	if err != nil {
 		return nil, err
 	}
 	page, err := currentAnswer(ctx, b, conv, membersCall, req)
 	if page == nil {
-		return nil, cmp.Or(err, problem.NoRoom(b.RegionName))
+		return nil, cmp.Or(err, hosting.NoRoom(b.RegionName))
 	}
 
 	users := make([]string, len(page.Members))
@@ -67,7 +68,7 @@ func (b *Backend) members(ctx context.Context, req MembersRequest) (*MemberPage,
 
 // membersHere returns nil if this region has no replica that the asking region may see.
 func (b *Backend) membersHere(ctx context.Context, req MembersRequest) (*MemberPage, error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	if err == nil {
 		err = req.page().check()
 	}

@@ -4,14 +4,14 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 var (
 	moveUserRoute = route{"/users/move", fullAccess, anyUser, jsonHandler((*Backend).moveUser)}
-	moveUserCall  = regioncall.Declare(calls, "move-user", (*Backend).moveUserHere)
+	moveUserCall  = regioncall.DeclareJSON("move-user", (*Backend).moveUserHere, regioncall.Lengthy)
 )
 
 // moveUserRequest names a user and their new home region.
@@ -33,7 +33,7 @@ func (b *Backend) moveUser(ctx context.Context, req moveUserRequest) (struct{}, 
 }
 
 func (b *Backend) moveUserHere(ctx context.Context, req moveUserRequest) (struct{}, error) {
-	if err := problem.CheckUser(req.User); err != nil { // no user would mean the whole region
+	if err := hosting.CheckUser(req.User); err != nil { // no user would mean the whole region
 		return struct{}{}, err
 	}
 	candidates, err := b.moveCandidates(ctx, RehomeRequest{User: req.User, To: req.To})

@@ -14,7 +14,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
-	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
+	"github.com/parley-chat/parley/internal/server/admin/adminpb"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 // Process is the process that runs this node.
@@ -82,8 +83,8 @@ func (c nodeCall[Request, Response]) on(
 		return resp, fmt.Errorf("it is stopped or unreachable: %w", err)
 	}
 
-	reply := &adminpb.CallReply{}
-	switch s := status.Convert(conn.Invoke(ctx, c.method, &adminpb.CallRequest{Json: request}, reply)); s.Code() {
+	reply := &querypb.CallReply{}
+	switch s := status.Convert(conn.Invoke(ctx, c.method, &querypb.CallRequest{Json: request}, reply)); s.Code() {
 	case codes.OK:
 		err = json.Unmarshal(reply.GetJson(), &resp)
 		return resp, err
@@ -96,8 +97,8 @@ func (c nodeCall[Request, Response]) on(
 
 // serve runs the call for another node.
 func (c nodeCall[Request, Response]) serve(
-	ctx context.Context, s *NodeService, q *adminpb.CallRequest,
-) (*adminpb.CallReply, error) {
+	ctx context.Context, s *NodeService, q *querypb.CallRequest,
+) (*querypb.CallReply, error) {
 	current := s.current.Load()
 	if current == nil {
 		return nil, status.Error(codes.Unavailable, "the node is starting")
@@ -107,7 +108,7 @@ func (c nodeCall[Request, Response]) serve(
 		return nil, status.Error(codes.InvalidArgument, err.Error())
 	}
 	response, err := json.Marshal(c.run(current.Backend, ctx, req))
-	return &adminpb.CallReply{Json: response}, err
+	return &querypb.CallReply{Json: response}, err
 }
 
 // SelectNodes returns the region's nodes that are among the given names, or all of them if there are no names. It

@@ -6,9 +6,9 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/edge"
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/feature"
+	"github.com/parley-chat/parley/region/problem"
 )
 
 // fail responds with an error: as a problem to an administrator, and as plain text to an operator.

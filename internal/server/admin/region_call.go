@@ -3,29 +3,21 @@ package admin
 import (
 	"context"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-// calls are the parts of commands that run in a given region.
-var calls = regioncall.Set[*Backend]{}
-
-// RegionCalls returns what other regions may ask of this node.
-func (b *Backend) RegionCalls() regioncall.Handlers {
-	handlers := regioncall.Handlers{}
-	calls.AddTo(handlers, b)
-	b.exporter.AddCallsTo(handlers)
-	b.importer.AddCallsTo(handlers)
-	b.follower.AddCallsTo(handlers)
-	return handlers
+// ServeCalls lets other regions run their parts of commands, imports and exports on this node.
+func (b *Backend) ServeCalls(s *regioncall.Server) {
+	s.Serve(b, b.exporter, b.importer, b.follower, b.Inventory)
 }
 
 // firstAnswer runs a call in this region and then, unless that responds with a value, in the others. It returns the
 // first value, or nil if no region has one. It fails if one that may have it is unreachable.
 func firstAnswer[Request, Value any](
-	ctx context.Context, b *Backend, c regioncall.Call[*Backend, Request, *Value], req Request,
+	ctx context.Context, b *Backend, c *regioncall.Call[*Backend, Request, *Value], req Request,
 ) (*Value, error) {
 	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()
@@ -35,12 +27,12 @@ func firstAnswer[Request, Value any](
 		return value, err
 	}
 
-	for _, a := range c.Everywhere(ctx, listTimeout, b, req) {
+	for _, a := range c.Everywhere(ctx, b, req) {
 		if a.Value != nil {
 			return a.Value, nil
 		}
 		if a.Err != nil {
-			err = problem.RoomUnreachable(a.From)
+			err = hosting.RoomUnreachable(a.From)
 		}
 	}
 
@@ -50,7 +42,7 @@ func firstAnswer[Request, Value any](
 // currentAnswer is firstAnswer for a call about a conversation, and prefers a region where that has members. A former
 // replica hears of leaves but not of joins, so it may take itself for the keeper of an empty room.
 func currentAnswer[Request, Value any](
-	ctx context.Context, b *Backend, conv event.Conv, c regioncall.Call[*Backend, Request, *Value], req Request,
+	ctx context.Context, b *Backend, conv event.Conv, c *regioncall.Call[*Backend, Request, *Value], req Request,
 ) (*Value, error) {
 	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
 	defer cancel()

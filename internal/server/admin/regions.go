@@ -4,12 +4,12 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 var (
 	regionsRoute = route{"/regions", readAccess, noTarget, jsonHandler((*Backend).regions)}
-	statusCall   = regioncall.Declare(calls, "status", (*Backend).status)
+	statusCall   = regioncall.DeclareJSON("status", (*Backend).status, StatusTimeout+2*time.Second)
 )
 
 // RegionList has all regions, sorted by name.
@@ -37,7 +37,7 @@ func (c *Client) Regions(ctx context.Context) (RegionList, error) {
 }
 
 func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ error) {
-	for _, a := range statusCall.Everywhere(ctx, StatusTimeout+2*time.Second, b, struct{}{}) {
+	for _, a := range statusCall.Everywhere(ctx, b, struct{}{}) {
 		summary := RegionSummary{Region: a.From, Problems: []Problem{}}
 		if a.Err != nil {
 			summary.Error = a.Err.Error()

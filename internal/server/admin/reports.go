@@ -7,17 +7,17 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
 	reportsRoute = route{"/reports", fullAccess, noTarget, confidential(jsonHandler((*Backend).reports))}
-	reportedCall = regioncall.Declare(calls, "reported", (*Backend).reportedHere)
-	keptTextCall = regioncall.Declare(calls, "kept-text", (*Backend).keptTextHere)
+	reportedCall = regioncall.DeclareJSON("reported", (*Backend).reportedHere, listTimeout)
+	keptTextCall = regioncall.DeclareJSON("kept-text", (*Backend).keptTextHere, listTimeout)
 )
 
 // The values of ReportedMessage.Content.

@@ -6,19 +6,19 @@ import (
 	"encoding/hex"
 	"fmt"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
 	resolveRoute       = route{"/reports/resolve", fullAccess, noTarget, jsonHandler((*Backend).resolve)}
 	deleteMessageRoute = route{"/messages/delete", fullAccess, roomsOrReported, jsonHandler((*Backend).deleteMessage)}
-	followsCall        = regioncall.Declare(calls, "follows", (*Backend).followsHere)
-	deleteMessageCall  = regioncall.Declare(calls, "delete-message", (*Backend).deleteMessageHere)
+	followsCall        = regioncall.DeclareJSON("follows", (*Backend).followsHere, listTimeout)
+	deleteMessageCall  = regioncall.DeclareJSON("delete-message", (*Backend).deleteMessageHere, shard.Timeout)
 )
 
 // The outcomes of a report.
@@ -39,7 +39,7 @@ type messageRequest struct {
 }
 
 func (req messageRequest) parse() (event.Conv, event.ID, error) {
-	conv, roomErr := problem.ParseRoom(req.Room)
+	conv, roomErr := hosting.ParseRoom(req.Room)
 	id, err := event.ParseID(req.Message)
 	if err != nil {
 		err = fmt.Errorf("message: %w", err)
@@ -102,7 +102,7 @@ func (b *Backend) deleteMessage(ctx context.Context, req messageRequest) (none s
 
 	region, err := currentAnswer(ctx, b, conv, followsCall, req)
 	if region == nil {
-		return none, cmp.Or(err, problem.NoRoom(b.RegionName))
+		return none, cmp.Or(err, hosting.NoRoom(b.RegionName))
 	}
 
 	if _, err := deleteMessageCall.In(ctx, b, *region, req); err != nil {

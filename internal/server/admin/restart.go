@@ -8,9 +8,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall/adminpb"
+	"github.com/parley-chat/parley/internal/server/admin/adminpb"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/region/querypb"
 )
 
 // Two nodes never restart at once, whoever asks them. A node first marks itself as restarting, and only then asks all
@@ -140,12 +141,12 @@ func (b *Backend) restart(ctx context.Context, req restartRequest) (RestartReply
 }
 
 // Describe implements the gRPC service.
-func (s *NodeService) Describe(ctx context.Context, q *adminpb.CallRequest) (*adminpb.CallReply, error) {
+func (s *NodeService) Describe(ctx context.Context, q *querypb.CallRequest) (*querypb.CallReply, error) {
 	return describeCall.serve(ctx, s, q)
 }
 
 // Restart implements the gRPC service.
-func (s *NodeService) Restart(ctx context.Context, q *adminpb.CallRequest) (*adminpb.CallReply, error) {
+func (s *NodeService) Restart(ctx context.Context, q *querypb.CallRequest) (*querypb.CallReply, error) {
 	return restartCall.serve(ctx, s, q)
 }
 

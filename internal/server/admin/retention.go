@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/retention"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -24,7 +24,8 @@ var (
 		roomsOnly,
 		jsonHandler((*Backend).setRetention),
 	}
-	previewRetentionCall = regioncall.Declare(calls, "preview-retention", (*Backend).previewRetentionHere)
+	previewRetentionCall = regioncall.DeclareJSON(
+		"preview-retention", (*Backend).previewRetentionHere, otherRegionsTimeout)
 )
 
 // RetentionRequest selects a page of the rooms with their own retention period, or one room.
@@ -230,7 +231,7 @@ func (b *Backend) previewRetention(ctx context.Context, policy *logpb.Retention,
 		req.Before = b.Cluster.Time().UTC().AddDate(0, 0, -int(result.Days)).UnixMilli()
 	}
 
-	for _, a := range previewRetentionCall.Everywhere(ctx, otherRegionsTimeout, b, req) {
+	for _, a := range previewRetentionCall.Everywhere(ctx, b, req) {
 		if a.Err != nil {
 			why := a.Err.Error() + ". The region enforces the previous period until it is reachable"
 			result.Pending = append(result.Pending, PendingRegion{Region: a.From, Why: why})

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -61,7 +61,7 @@ func (b *Backend) revoke(ctx context.Context, req RevokeRequest) (result RevokeR
 			return result, err
 		}
 	} else {
-		if err := problem.CheckUser(req.User); err != nil {
+		if err := hosting.CheckUser(req.User); err != nil {
 			return result, err
 		}
 		now := b.Cluster.Time().UTC()

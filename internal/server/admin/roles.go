@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 )
 
 var (
@@ -73,7 +73,7 @@ func (b *Backend) setAdministrator(ctx context.Context, user string, is bool) (A
 
 // checkPerson returns an error unless user is a valid name, and not a bot's.
 func (b *Backend) checkPerson(ctx context.Context, user string) error {
-	if err := problem.CheckUser(user); err != nil {
+	if err := hosting.CheckUser(user); err != nil {
 		return err
 	}
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/rooms"
@@ -98,7 +98,7 @@ func (c *Client) DeleteRoom(ctx context.Context, room string) error {
 // changeRoom returns a handler that gives a room a setting.
 func changeRoom(setting string) handler {
 	return jsonHandler(func(b *Backend, ctx context.Context, req namedRoom) (none struct{}, _ error) {
-		conv, err := problem.ParseRoom(req.Room)
+		conv, err := hosting.ParseRoom(req.Room)
 		if err != nil {
 			return none, err
 		}
@@ -122,13 +122,13 @@ func (c *Client) SetRole(ctx context.Context, req SetRoleRequest) error {
 }
 
 func (b *Backend) setRole(ctx context.Context, req SetRoleRequest) (none struct{}, _ error) {
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	switch {
 	case err != nil:
 	case req.Role == event.RoleOwner:
 		err = b.checkPerson(ctx, req.User) // a bot would act for its creator, who may not be a member
 	case req.Role == event.RoleMember:
-		err = problem.CheckUser(req.User)
+		err = hosting.CheckUser(req.User)
 	default:
 		err = fmt.Errorf("role %q: want %s or %s", req.Role, event.RoleOwner, event.RoleMember)
 	}

@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/report"
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 	"github.com/parley-chat/parley/region/signup"
 )
@@ -246,7 +246,7 @@ func (b *Backend) standbyProgress(ctx context.Context) *homes.StandbyProgress {
 	return p
 }
 
-var lackCall = regioncall.Declare(calls, "standby-lack", (*Backend).lackHere)
+var lackCall = regioncall.DeclareJSON("standby-lack", (*Backend).lackHere, shard.Timeout)
 
 func (b *Backend) lackHere(ctx context.Context, _ struct{}) (history.Lack, error) {
 	return b.Region.History.LackFor(ctx, regioncall.AskingRegion(ctx))

@@ -11,14 +11,14 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
 var (
 	usersRoute = route{"/users", readAccess, noTarget, jsonHandler((*Backend).users)}
-	usersCall  = regioncall.Declare(calls, "users", (*Backend).usersHere)
+	usersCall  = regioncall.DeclareJSON("users", (*Backend).usersHere, listTimeout+activityTimeout)
 )
 
 const (
@@ -66,7 +66,7 @@ func (b *Backend) users(ctx context.Context, req PageRequest) (UserPage, error) 
 		return page, err
 	}
 
-	answers, byName := usersCall.Everywhere(ctx, listTimeout+activityTimeout, b, req), make(map[string]knownUser)
+	answers, byName := usersCall.Everywhere(ctx, b, req), make(map[string]knownUser)
 	for _, a := range answers {
 		if a.Err != nil {
 			page.Unreachable = append(page.Unreachable, a.From)

@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/parley-chat/parley/cluster/inventory"
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 )
 
 var (
@@ -37,9 +37,9 @@ func (req PlacesRequest) subject() (inventory.Subject, error) {
 	case (req.User == "") == (req.Room == ""):
 		return inventory.Subject{}, errors.New("want either --user or --room")
 	case req.User != "":
-		return inventory.Subject{User: req.User}, problem.CheckUser(req.User)
+		return inventory.Subject{User: req.User}, hosting.CheckUser(req.User)
 	}
-	conv, err := problem.ParseRoom(req.Room)
+	conv, err := hosting.ParseRoom(req.Room)
 	return inventory.Subject{Room: conv}, err
 }
 
@@ -53,7 +53,7 @@ func (b *Backend) partitions(ctx context.Context, req userRequest) (inventory.Pa
 	if b.Database == nil {
 		return inventory.Partitions{}, errors.New("this node has no database: set store.url")
 	}
-	if err := problem.CheckUser(req.User); err != nil {
+	if err := hosting.CheckUser(req.User); err != nil {
 		return inventory.Partitions{}, err
 	}
 	return b.Inventory.CollectPartitions(ctx, req.User), nil

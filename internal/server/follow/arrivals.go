@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // ServiceBackups is the name of scheduled backups in Settings.Services.
 const ServiceBackups = "scheduled backups"
 
-var offerCall = regioncall.Declare(calls, "follow/offer", (*Follower).offerHere)
+var offerCall = regioncall.DeclareJSON("follow/offer", (*Follower).offerHere, healthTimeout)
 
 // offer is what a region has for the users whose homes would follow them there.
 type offer struct {

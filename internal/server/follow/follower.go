@@ -6,16 +6,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/homes"
 )
-
-// calls are what a Follower asks of other regions.
-var calls = regioncall.Set[*Follower]{}
 
 // replicationTimeout bounds the wait for the other regions' rows before a move.
 const replicationTimeout = 10 * time.Second
@@ -36,7 +32,7 @@ type Settings struct {
 
 // Follower lets the homes of a region's users follow them. Its exported fields are set before its first use.
 type Follower struct {
-	*regioncall.Host
+	*hosting.Host
 
 	Now func() time.Time
 	// ClockError returns an error if the node's clock is wrong.
@@ -60,16 +56,13 @@ type Follower struct {
 // SetSettings changes the settings. It must be called before the node serves, and Period can't change later.
 func (f *Follower) SetSettings(s Settings) { f.settings.Store(&s) }
 
-// AddCallsTo adds what other regions may ask of this node.
-func (f *Follower) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handlers, f) }
-
 // Move moves a user in a result of Roamers, with their bots. It fails if they wouldn't move anymore. The caller audits
 // the move.
 func (f *Follower) Move(ctx context.Context, user, to string) error {
 	ctx, cancel := progress.WithTimeout(ctx, followTimeout)
 	defer cancel()
 
-	if err := problem.CheckUser(user); err != nil {
+	if err := hosting.CheckUser(user); err != nil {
 		return err
 	}
 	if err := f.checkMayFollow(ctx); err != nil {

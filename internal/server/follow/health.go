@@ -7,14 +7,14 @@ import (
 	"sync"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // Trouble in any region sends its clients to others, and a move waits for every region. So visits count, and homes
 // follow users, only while all regions are healthy.
 
-var healthCall = regioncall.Declare(calls, "follow/health", (*Follower).checkHealthHere)
+var healthCall = regioncall.DeclareJSON("follow/health", (*Follower).checkHealthHere, healthTimeout)
 
 const (
 	// settleTime is how long after an outage clients may still arrive in the wrong region.
@@ -69,7 +69,7 @@ func (f *Follower) checkCalm() error {
 
 // CheckHealth returns the first reason why a region isn't healthy.
 func (f *Follower) CheckHealth(ctx context.Context) error {
-	for _, a := range healthCall.Everywhere(ctx, healthTimeout, f, struct{}{}) {
+	for _, a := range healthCall.Everywhere(ctx, f, struct{}{}) {
 		if a.Err != nil {
 			return fmt.Errorf("%s: %w", a.From, a.Err)
 		}

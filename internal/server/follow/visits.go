@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var visitsCall = regioncall.Declare(calls, "follow/visits", (*Follower).visitsHere)
+var visitsCall = regioncall.DeclareJSON("follow/visits", (*Follower).visitsHere, visitsTimeout)
 
 // visitsRequest names the user of visitsCall.
 type visitsRequest struct {

@@ -4,29 +4,23 @@ import (
 	"context"
 	"net/http"
 
+	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/server/status"
+	"github.com/parley-chat/parley/region/storage"
 )
 
-// adminPart runs the commands of operators and administrators, and the parts of them that other regions ask for.
+// adminPart runs the commands of operators and administrators.
 func adminPart(n *Node) part {
-	var service *regioncall.Service
 	return part{
-		open: func(context.Context) error {
-			service = regioncall.RegisterService(n.peerServer)
-			return nil
-		},
 		start: func(context.Context) error {
 			n.admin = n.adminBackend()
 			n.admin.Start()
 			n.admin.Follower().SetSettings(followSettingsOf(n.cfg))
 			return nil
 		},
-		run: func(ctx context.Context) {
-			service.SetHandlers(n.admin.RegionCalls())
-			n.admin.WritePendingAudits(ctx)
-		},
+		run: func(ctx context.Context) { n.admin.WritePendingAudits(ctx) },
 	}
 }
 
@@ -43,7 +37,8 @@ func (n *Node) serveOwnExport(w http.ResponseWriter, r *http.Request, user strin
 // adminBackend returns what the admin API uses of a started node.
 func (n *Node) adminBackend() *admin.Backend {
 	return &admin.Backend{
-		Host: regioncall.Host{
+		Host: hosting.Host{
+			Caller:     n.region.Peers.Caller(),
 			RegionName: n.cfg.Region,
 			Region:     n.region,
 			Links:      n.links,
@@ -57,7 +52,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Presence:         n.presence,
 		Latency:          n.latency,
 		Report:           n.report,
-		Inventory:        n.inventory,
+		Inventory:        n.newInventory(),
 		Nodes:            n.nodeCalls,
 		SignIn:           n.edge,
 		LinkWarning:      n.loaded.acme.Warning,
@@ -71,6 +66,18 @@ func (n *Node) adminBackend() *admin.Backend {
 		IsRunning:        n.isRunning,
 		Now:              n.cluster.Time,
 	}
+}
+
+// newInventory returns what answers parley admin where.
+func (n *Node) newInventory() *inventory.Inventory {
+	return inventory.New(inventory.Sources{
+		Region:   n.region,
+		Database: n.database,
+		Files:    n.files,
+		Status:   n.report.Region,
+		Storage:  func() []storage.Place { return n.storage.Load().places },
+		Zones:    func() []string { return n.storage.Load().zoneNames() },
+	})
 }
 
 func problemsOf(s *admin.Status) (all []admin.Problem) {

@@ -11,9 +11,9 @@ import (
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/transport"
-	"github.com/parley-chat/parley/internal/transport/rpc"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/link"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // commitLogPart opens the region's commit log and serves the peer port. It has started when each shard has a leader.
@@ -111,8 +111,8 @@ func (n *Node) commitLogConfig() commitlog.Config {
 	}
 }
 
-// newPeerServer returns the gRPC server for the peer port, which checks the sender of each request.
-func (n *Node) newPeerServer() *grpc.Server {
+// newPeerServer returns the servers for the peer port, which check the sender of each request.
+func (n *Node) newPeerServer() (*regioncall.Server, *grpc.Server) {
 	access := cluster.Access{
 		Region:  n.cfg.Region,
 		Members: n.members,
@@ -120,7 +120,7 @@ func (n *Node) newPeerServer() *grpc.Server {
 		Refused: &transport.Refusals{},
 		Logger:  n.log,
 	}
-	return rpc.NewServer(access.Check, n.guardState)
+	return regioncall.NewServer(access.Check, n.guardState)
 }
 
 // commitLogGauges exports the node's clock offset and, if it is a voter, the state of its shards and its disk.

@@ -57,6 +57,7 @@ func filesPart(n *Node) part {
 				Now:         n.now,
 				Logger:      n.log,
 			})
+			n.calls.Serve(n.files)
 			n.metrics.register(n.files)
 			n.metrics.register(n.fileStorageGauges())
 			return nil

@@ -16,7 +16,6 @@ import (
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/encryption"
 	"github.com/parley-chat/parley/cluster/gossip"
-	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/cluster/latency"
 	"github.com/parley-chat/parley/cluster/presence"
 	"github.com/parley-chat/parley/cluster/report"
@@ -36,6 +35,7 @@ import (
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/link"
 	"github.com/parley-chat/parley/region/notify"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/search"
 	"github.com/parley-chat/parley/region/store"
 )
@@ -112,7 +112,7 @@ type Node struct {
 	jobs       *job.Runner
 	peerServer *grpc.Server // for other nodes and regions
 	report     *report.Reporter
-	inventory  *inventory.Inventory
+	calls      *regioncall.Server // on peerServer
 	nodeCalls  *admin.NodeService
 	commitLog  commitlog.Config
 	recovery   recovery
@@ -200,9 +200,8 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	n.jobs = &job.Runner{Logger: n.log, Leadership: n.waitForLeadership}
 	n.metrics.register(n.jobs)
 
-	n.peerServer = n.newPeerServer()
+	n.calls, n.peerServer = n.newPeerServer()
 	n.report = report.Register(n.peerServer, cfg.Node, n.members)
-	n.inventory = inventory.Register(n.peerServer)
 	n.setInUse(cfg)
 	n.nodeCalls = admin.RegisterNodeService(n.peerServer, process{n})
 
@@ -219,6 +218,8 @@ func (n *Node) Start(ctx context.Context) error {
 	n.members.MarkServing()
 	n.publishStatus()
 	n.runParts()
+	n.admin.ServeCalls(n.calls)
+	n.calls.Complete()
 	n.nodeCalls.SetBackend(n.admin, n.cluster.Conn)
 	n.http.clients.set(n.clientHandler())
 	n.http.admin.set(admin.Handler(n.admin, n.metrics.handler()))

@@ -25,6 +25,8 @@ func replicationPart(n *Node) part {
 			service.Open(n.region, n.edge)
 			service.CarryDetours(n.links)
 			n.links.Follow(n.region, n.waitForLeadership)
+			n.calls.SetCutOff(n.edge.IsCutOff)
+			n.region.ServeCalls(n.calls)
 			n.metrics.register(linkGauges(n.links, service, n.region.Peers))
 			return nil
 		},

@@ -5,19 +5,17 @@ import (
 	"maps"
 
 	"github.com/parley-chat/parley/cluster"
-	"github.com/parley-chat/parley/cluster/inventory"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
-	"github.com/parley-chat/parley/internal/server/regioncall"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/internal/server/hosting"
 )
 
 // publishStartingStatus makes parley status and debug work while the node waits for each shard to have a leader.
 func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 	n.report.SetSources(n.coreStatus(c))
 	backend := &admin.Backend{
-		Host:   regioncall.Host{RegionName: n.cfg.Region},
+		Host:   hosting.Host{RegionName: n.cfg.Region},
 		Node:   n.cfg.Node,
 		Report: n.report,
 		Nodes:  n.nodeCalls,
@@ -26,7 +24,7 @@ func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 	n.http.admin.set(admin.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
 }
 
-// publishStatus sets what a started node reports for parley status and parley admin where.
+// publishStatus sets what a started node reports for parley status.
 func (n *Node) publishStatus() {
 	sources := n.coreStatus(n.cluster)
 	sources.RestartProblem = n.checkRestart
@@ -39,16 +37,6 @@ func (n *Node) publishStatus() {
 		}
 	}
 	n.report.SetSources(sources)
-
-	n.inventory.SetSources(inventory.Sources{
-		Region:   n.region,
-		Others:   n.links,
-		Database: n.database,
-		Files:    n.files,
-		Status:   n.report.Region,
-		Storage:  func() []storage.Place { return n.storage.Load().places },
-		Zones:    func() []string { return n.storage.Load().zoneNames() },
-	})
 }
 
 // sharedSettings returns the settings in use that nodes must agree on.

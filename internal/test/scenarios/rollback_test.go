@@ -207,9 +207,9 @@ func TestOtherRegionsTreatARolledBackRegionAsDown(t *testing.T) {
 		conn, err := rpc.Dial(w.WAN.Region("bb"), aa.Nodes[0].PeerAddress())
 		require.NoError(t, err)
 		defer conn.Close()
-		_, err = linkpb.NewRegionClient(conn).Page(ctx, &linkpb.PageRequest{Conv: room[:], Limit: 1, Region: "bb"})
-		require.ErrorContains(t, err, "rolled back")
-		for _, method := range []string{"/parley.files.v1.Files/Locate", "/parley.admin.v1.Admin/Call"} {
+		for _, method := range []string{
+			"/parley.link.v1.Region/Page", "/parley.files.v1.Files/Locate", "/parley.admin.v1.Admin/Call",
+		} {
 			err := conn.Invoke(ctx, method, &linkpb.GreetRequest{}, &linkpb.GreetReply{})
 			require.ErrorContains(t, err, "rolled back")
 		}

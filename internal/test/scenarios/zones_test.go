@@ -16,6 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/querypb"
 	"github.com/parley-chat/parley/region/storage"
 )
 
@@ -139,19 +140,20 @@ func TestRegionThatARoomDoesNotListGetsNothingOfIt(t *testing.T) {
 		require.ErrorAs(t, err, new(*coded.Error))
 		require.ErrorContains(t, err, "cid can't join this room. It's stored only in the ab zone")
 
-		aa := w.bb.linkTo("aa")
+		aa, err := w.bb.nodes.Node().Links().Conn("aa")
+		require.NoError(t, err)
 		for _, from := range []struct {
 			region    string
 			zones     []string
 			isAllowed bool
 		}{{"bb", []string{"ab"}, true}, {"bb", nil, false}, {"cc", []string{"ab"}, false}, {"", nil, false}} {
-			page := &linkpb.PageRequest{
+			page := &querypb.PageRequest{
 				Conv: conv[:], Limit: 10, Region: from.region, Zones: from.zones, Purpose: new(uint32(history.ForCopy)),
 			}
-			_, err := aa.Page(w.ctx, page)
+			err := aa.Invoke(w.ctx, "/parley.link.v1.Region/Page", page, &querypb.PageReply{})
 			require.Equal(t, from.isAllowed, err == nil, "a page for %v: %v", from, err)
 			snapshot := &linkpb.IntroduceRequest{Conv: conv[:], Region: from.region, Zones: from.zones}
-			_, err = aa.Introduce(w.ctx, snapshot)
+			_, err = w.bb.linkTo("aa").Introduce(w.ctx, snapshot)
 			require.Equal(t, from.isAllowed, err == nil, "a snapshot for %v: %v", from, err)
 		}
 

@@ -9,16 +9,15 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var accountCall = regioncall.Declare(calls, "export/account", (*Exporter).accountHere)
+var accountCall = regioncall.DeclareJSON("export/account", (*Exporter).accountHere, usersTimeout)
 
 // accountRequest names the user of an account.
 type accountRequest struct {
@@ -45,9 +44,7 @@ func (x *export) readAccount(ctx context.Context, user string) error {
 		return err
 	}
 
-	remote, cancel := progress.WithTimeout(ctx, usersTimeout)
-	defer cancel()
-	if x.account, err = accountCall.In(remote, x.Exporter, home, accountRequest{user}); err != nil {
+	if x.account, err = accountCall.In(ctx, x.Exporter, home, accountRequest{user}); err != nil {
 		x.manifest.Missf("%s didn't respond, so the account data may be incomplete or out of date.", home)
 		if x.account, err = x.accountHere(ctx, accountRequest{user}); err != nil {
 			return err

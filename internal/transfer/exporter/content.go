@@ -106,8 +106,6 @@ func (x *export) events(ctx context.Context, replicas []replica, omissions *arch
 }
 
 func (x *export) readEvents(ctx context.Context, region string, req eventsRequest) (eventPage, error) {
-	ctx, cancel := progress.WithTimeout(ctx, pageTimeout)
-	defer cancel()
 	return eventsCall.In(ctx, x.Exporter, region, req)
 }
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/util/share"
 	"github.com/parley-chat/parley/region/storage"
@@ -12,7 +12,7 @@ import (
 
 // Exporter writes the archives that are requested at a node.
 type Exporter struct {
-	*regioncall.Host
+	*hosting.Host
 
 	sources                           Sources
 	ownExports, administratorsExports *share.Pool
@@ -29,7 +29,7 @@ type Sources struct {
 }
 
 // New returns the Exporter of a node.
-func New(host *regioncall.Host, sources Sources) *Exporter {
+func New(host *hosting.Host, sources Sources) *Exporter {
 	return &Exporter{
 		Host:                  host,
 		sources:               sources,
@@ -37,12 +37,6 @@ func New(host *regioncall.Host, sources Sources) *Exporter {
 		administratorsExports: share.NewPool(maxExports, 1),
 	}
 }
-
-// calls are what a region contributes to an export.
-var calls = regioncall.Set[*Exporter]{}
-
-// AddCallsTo adds what other regions may ask of this node for their exports.
-func (ex *Exporter) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handlers, ex) }
 
 // Request names either the user or the room to export.
 type Request struct {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/event"
@@ -37,7 +37,7 @@ func TestExpiredMessagesAreNotExportedBeforeTheyAreDeleted(t *testing.T) {
 }
 
 func TestEachPersonHasOneExportAtATime(t *testing.T) {
-	ex := New(&regioncall.Host{}, Sources{})
+	ex := New(&hosting.Host{}, Sources{})
 	require.NoError(t, ex.ownExports.TryAcquire("bob"))
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/export", http.NoBody)
 	err := ex.Send(httptest.NewRecorder(), r, Request{User: "bob"}, Recipient{User: "bob"})

@@ -5,20 +5,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
-	"github.com/parley-chat/parley/internal/util/fanout"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var lastSeenCall = regioncall.Declare(calls, "export/last-seen", (*Exporter).lastSeenHere)
+var lastSeenCall = regioncall.DeclareJSON("export/last-seen", (*Exporter).lastSeenHere, usersTimeout)
 
 // readLastSeen returns when each region last served the user. The times aren't replicated, and a former home or a
 // standby may have one. It skips the regions that didn't respond to the plan, which omissions lists already.
 func (x *export) readLastSeen(ctx context.Context, omissions *archive.Omissions) (all []archive.LastSeen) {
-	ask := func(ctx context.Context, region string) (int64, error) {
-		return lastSeenCall.In(ctx, x.Exporter, region, accountRequest{x.manifest.User})
-	}
-	for _, a := range fanout.Each(ctx, usersTimeout, x.reachable, ask) {
+	for _, a := range lastSeenCall.InEach(ctx, x.Exporter, x.reachable, accountRequest{x.manifest.User}) {
 		switch {
 		case a.Err != nil:
 			x.Logger.Info("an export cannot read a last-seen time", "from", a.From, "err", a.Err)

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/progress"
@@ -112,7 +112,7 @@ func (x *export) planUser(ctx context.Context, user string) error {
 }
 
 func (x *export) planRoom(ctx context.Context, room string) error {
-	conv, err := problem.ParseRoom(room)
+	conv, err := hosting.ParseRoom(room)
 	if err != nil {
 		return err
 	}
@@ -120,9 +120,9 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 	found, unreachable := x.findReplicas(ctx, replicasRequest{Room: conv.String()})
 	switch {
 	case len(found) == 0 && len(unreachable) > 0:
-		return problem.RoomUnreachable(unreachable[0])
+		return hosting.RoomUnreachable(unreachable[0])
 	case len(found) == 0:
-		return problem.NoRoom(x.RegionName)
+		return hosting.NoRoom(x.RegionName)
 	case !x.to.mayRead(found[0]):
 		return coded.Errorf(coded.Forbidden,
 			"Administrators can export only public rooms and rooms that they're a member of. Ask an operator.")
@@ -138,7 +138,7 @@ func (x *export) planRoom(ctx context.Context, room string) error {
 func (x *export) findReplicas(ctx context.Context, req replicasRequest) (found [][]replica, unreachable []string) {
 	req.Recipient = x.to.User
 	byID := make(map[string][]replica)
-	for _, a := range replicasCall.Everywhere(ctx, planTimeout, x.Exporter, req) {
+	for _, a := range replicasCall.Everywhere(ctx, x.Exporter, req) {
 		if a.Err != nil {
 			unreachable = append(unreachable, a.From)
 			x.manifest.Missf("%s didn't respond, so whatever only that region has is missing.", a.From)

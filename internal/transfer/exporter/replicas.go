@@ -5,14 +5,14 @@ import (
 	"context"
 	"slices"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/history"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -20,8 +20,8 @@ import (
 // keep pinned rooms in their zones.
 
 var (
-	replicasCall = regioncall.Declare(calls, "export/replicas", (*Exporter).replicasHere)
-	eventsCall   = regioncall.Declare(calls, "export/events", (*Exporter).eventsHere)
+	replicasCall = regioncall.DeclareJSON("export/replicas", (*Exporter).replicasHere, planTimeout)
+	eventsCall   = regioncall.DeclareJSON("export/events", (*Exporter).eventsHere, pageTimeout)
 )
 
 // pageEvents and pageBytes bound what is read at once.
@@ -86,7 +86,7 @@ func (ex *Exporter) replicasHere(ctx context.Context, req replicasRequest) (list
 
 func (ex *Exporter) selectConversations(ctx context.Context, req replicasRequest) (convs []event.Conv, _ error) {
 	if req.Room != "" {
-		conv, err := problem.ParseRoom(req.Room)
+		conv, err := hosting.ParseRoom(req.Room)
 		return []event.Conv{conv}, err
 	}
 

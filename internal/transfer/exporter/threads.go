@@ -4,13 +4,12 @@ import (
 	"context"
 	"slices"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/transfer/archive"
-	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var threadsCall = regioncall.Declare(calls, "export/threads", (*Exporter).threadsHere)
+var threadsCall = regioncall.DeclareJSON("export/threads", (*Exporter).threadsHere, pageTimeout)
 
 // threadsRequest selects the threads that a user follows in a conversation. The commit log has at most 500.
 type threadsRequest struct {
@@ -32,9 +31,7 @@ func (x *export) readFollowedThreads(ctx context.Context, replicas []replica, om
 			continue
 		}
 
-		call, cancel := progress.WithTimeout(ctx, pageTimeout)
-		roots, err := threadsCall.In(call, x.Exporter, r.region, threadsRequest{Conv: r.ID, User: x.manifest.User})
-		cancel()
+		roots, err := threadsCall.In(ctx, x.Exporter, r.region, threadsRequest{Conv: r.ID, User: x.manifest.User})
 		if err == nil {
 			return roots
 		}

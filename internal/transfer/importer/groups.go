@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -15,7 +15,7 @@ const joinedPage = 1000
 
 var (
 	findGroupsStep = newStep("import-find-groups", reads, (*Importer).findGroups)
-	groupsHereCall = regioncall.Declare(calls, "imported-groups", (*Importer).groupsHere)
+	groupsHereCall = regioncall.DeclareJSON("imported-groups", (*Importer).groupsHere, regionsTimeout)
 )
 
 // Groups has the IDs of groups with imported history, by the key of their first imported message.
@@ -28,7 +28,7 @@ func (s *Session) FindGroups(ctx context.Context, user string) (Groups, error) {
 
 func (im *Importer) findGroups(ctx context.Context, user string) (Groups, error) {
 	all := make(Groups)
-	for _, a := range groupsHereCall.Everywhere(ctx, regionsTimeout, im, user) {
+	for _, a := range groupsHereCall.Everywhere(ctx, im, user) {
 		if a.Err != nil {
 			return nil, fmt.Errorf("%s: %w", a.From, a.Err)
 		}

@@ -7,13 +7,13 @@ import (
 	"fmt"
 	"io"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/rooms"
 	"github.com/parley-chat/parley/region/shard"
 )
@@ -24,7 +24,7 @@ var (
 	writeHistoryStep     = newStep("import-history", writes, (*Importer).writeHistory)
 	uploadStep           = newStep("import-file", writes, (*Importer).uploadPiece)
 
-	conversationHereCall = regioncall.Declare(calls, "imported-conversation", (*Importer).conversationHere)
+	conversationHereCall = regioncall.DeclareJSON("imported-conversation", (*Importer).conversationHere, regionsTimeout)
 )
 
 // Target describes the service that takes an import.
@@ -96,7 +96,7 @@ func (s *Session) FindConversation(ctx context.Context, conv event.Conv) (Conver
 
 func (im *Importer) findConversation(ctx context.Context, conv string) (found Conversation, _ error) {
 	var latest replicaProgress
-	for _, a := range conversationHereCall.Everywhere(ctx, regionsTimeout, im, conv) {
+	for _, a := range conversationHereCall.Everywhere(ctx, im, conv) {
 		if a.Err != nil {
 			return found, fmt.Errorf("%s: %w", a.From, a.Err)
 		}
@@ -204,7 +204,7 @@ func (im *Importer) uploadPiece(ctx context.Context, p filePiece) (event.File, e
 		return p.File, coded.Errorf(coded.Forbidden, "File storage is off.")
 	}
 
-	uploads, u, err := im.Files.UploadsTo(p.Region), files.Upload{File: p.File}, problem.CheckUser(p.User)
+	uploads, u, err := im.Files.UploadsTo(p.Region), files.Upload{File: p.File}, hosting.CheckUser(p.User)
 	if err == nil && p.File.ID == "" {
 		u, err = uploads.Create(ctx, p.User, p.File)
 	}

@@ -8,15 +8,15 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/problem"
-	"github.com/parley-chat/parley/internal/server/regioncall"
+	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
+	"github.com/parley-chat/parley/region/problem"
 )
 
 // Importer takes the steps of imports at a node.
 type Importer struct {
-	*regioncall.Host
+	*hosting.Host
 
 	SignIn SignIn
 	// RetentionDays returns the installation's retention period, or 0 for forever.
@@ -40,9 +40,6 @@ type SignIn interface {
 	// MailClaimLink e-mails such a link to the account's address.
 	MailClaimLink(ctx context.Context, l *accounts.Login) error
 }
-
-// AddCallsTo adds what other regions may ask of this node for their imports.
-func (im *Importer) AddCallsTo(handlers regioncall.Handlers) { calls.AddTo(handlers, im) }
 
 // Serve takes the steps in the body of a request, and answers each in the response. It returns an error only before
 // the response has begun.
@@ -87,7 +84,8 @@ func (im *Importer) Serve(w http.ResponseWriter, r *http.Request, isDryRun bool)
 }
 
 func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) (json.RawMessage, error) {
-	if effect, isKnown := stepEffects[line.Step]; !isKnown || (isDryRun && effect == writes) {
+	step, isKnown := steps[line.Step]
+	if !isKnown || (isDryRun && step.effect == writes) {
 		return nil, coded.Errorf(coded.Unsupported, "step %.40q: not supported in this import", line.Step)
 	}
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
@@ -95,8 +93,7 @@ func (im *Importer) takeStep(ctx context.Context, line stepLine, isDryRun bool) 
 	if line.Region == "" {
 		line.Region = im.RegionName
 	}
-	step := regioncall.Call[*Importer, json.RawMessage, json.RawMessage]{Name: line.Step, Serve: calls[line.Step]}
-	return step.In(ctx, im, line.Region, line.Request)
+	return step.call.In(ctx, im, line.Region, line.Request)
 }
 
 // checkRegions returns an error unless all regions respond.

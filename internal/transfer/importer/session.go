@@ -8,9 +8,9 @@ import (
 	"io"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/retry"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 // Session is an import in progress. One goroutine may use it, until the context that began it ends.
@@ -96,13 +96,13 @@ func (s *Session) exchange(step, region string, req any) (json.RawMessage, error
 // take runs a step of an import in a region, or in the node's if that is "". It repeats the step while the service is
 // unavailable, as during an election or while the database is behind.
 func take[Request, Response any](
-	ctx context.Context, s *Session, step regioncall.Call[*Importer, Request, Response], region string, req Request,
+	ctx context.Context, s *Session, step *regioncall.Call[*Importer, Request, Response], region string, req Request,
 ) (resp Response, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, stepPatience)
 	defer cancel()
 
 	for delays := retry.New(100*time.Millisecond, 5*time.Second); ; {
-		response, err := s.exchange(step.Name, region, req)
+		response, err := s.exchange(step.Name(), region, req)
 		if err == nil {
 			err = json.Unmarshal(response, &resp)
 			return resp, err

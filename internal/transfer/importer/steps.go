@@ -5,8 +5,8 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
 const (
@@ -41,15 +41,19 @@ type stepEffect bool
 
 const reads, writes stepEffect = false, true
 
-// calls are the steps, and what they ask of other regions.
-var calls = regioncall.Set[*Importer]{}
+// step is a call that a client may make.
+type step struct {
+	effect stepEffect
+	call   *regioncall.Call[*Importer, json.RawMessage, json.RawMessage]
+}
 
-// stepEffects has the calls that a client may make, by name. It does not change after initialization.
-var stepEffects = make(map[string]stepEffect)
+// steps has the steps by name. It does not change after initialization.
+var steps = make(map[string]step)
 
 func newStep[Request, Response any](
 	name string, effect stepEffect, serve func(*Importer, context.Context, Request) (Response, error),
-) regioncall.Call[*Importer, Request, Response] {
-	stepEffects[name] = effect
-	return regioncall.Declare(calls, name, serve)
+) *regioncall.Call[*Importer, Request, Response] {
+	call := regioncall.DeclareJSON(name, serve, stepTimeout)
+	steps[name] = step{effect, call.Raw()}
+	return call
 }

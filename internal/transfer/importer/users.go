@@ -10,11 +10,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/internal/server/regioncall"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -51,7 +51,7 @@ func forEachUser[Request, Response any](
 
 // takeForAll takes a step of forEachUser for any number of users. After an error, it returns the earlier responses.
 func takeForAll[Request, Response any](
-	ctx context.Context, s *Session, step regioncall.Call[*Importer, []Request, []Response],
+	ctx context.Context, s *Session, step *regioncall.Call[*Importer, []Request, []Response],
 	region string, users []Request,
 ) (all []Response, _ error) {
 	for some := range slices.Chunk(users, usersPerStep) {

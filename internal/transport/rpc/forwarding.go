@@ -20,7 +20,7 @@ import (
 const progressHeader = "parley-progress"
 
 // ForwardedProgress is an option for a unary call. The progress of the server's handler then counts as the call's, if
-// the server has registered the method with WithForwarding.
+// that handler is a Fallback.
 type ForwardedProgress struct{ grpc.EmptyCallOption }
 
 func wantsForwardedProgress(opts []grpc.CallOption) bool {
@@ -58,34 +58,19 @@ func invokeForwarded(
 	return err
 }
 
-// WithForwarding returns a service in which some unary methods support ForwardedProgress.
-func WithForwarding(service grpc.ServiceDesc, methods ...string) *grpc.ServiceDesc {
-	all := service.Methods
-	service.Methods, service.Streams = nil, slices.Clone(service.Streams)
-	for _, m := range all {
-		if !slices.Contains(methods, m.MethodName) {
-			service.Methods = append(service.Methods, m)
-			continue
-		}
-		service.Streams = append(service.Streams, grpc.StreamDesc{
-			StreamName:    m.MethodName,
-			Handler:       forwardingHandler(m.Handler),
-			ServerStreams: true,
-		})
-	}
-	return &service
-}
+// Fallback serves a unary method that no service has. decode receives the request, and runs the server's checks.
+type Fallback func(ctx context.Context, method string, decode func(request any) error) (response any, _ error)
 
-func forwardingHandler(handle grpc.MethodHandler) grpc.StreamHandler {
-	return func(service any, stream grpc.ServerStream) error {
-		ctx, stop := sendProgress(stream)
-		reply, err := handle(service, ctx, stream.RecvMsg, nil) // the stream runs the checks
-		stop()
-		if err != nil {
-			return err
-		}
-		return stream.SendMsg(reply)
+// handle is a grpc.StreamHandler.
+func (serve Fallback) handle(_ any, stream grpc.ServerStream) error {
+	method, _ := grpc.MethodFromServerStream(stream) // a server's stream always has one
+	ctx, stop := sendProgress(stream)
+	reply, err := serve(ctx, method, stream.RecvMsg)
+	stop()
+	if err != nil {
+		return err
 	}
+	return stream.SendMsg(reply)
 }
 
 // sendProgress returns the context for a handler. If the caller has asked for its progress, that is sent until stop.

@@ -34,10 +34,11 @@ func forward(_ any, ctx context.Context, decode func(any) error, _ grpc.UnarySer
 
 func TestForwardedProgressNeedsBothSides(t *testing.T) {
 	service := grpc.ServiceDesc{ServiceName: "test", Methods: []grpc.MethodDesc{
-		{MethodName: "Current", Handler: forward},
 		{MethodName: "Earlier", Handler: forward},
-		{MethodName: "Refused", Handler: forward},
 	}}
+	fallback := func(ctx context.Context, _ string, decode func(any) error) (any, error) {
+		return forward(nil, ctx, decode, nil)
+	}
 	check := func(_ transport.Identity, method string, _ any) error {
 		if method == "/test/Refused" {
 			return status.Error(codes.PermissionDenied, "refused")
@@ -45,10 +46,10 @@ func TestForwardedProgressNeedsBothSides(t *testing.T) {
 		return nil
 	}
 	clocktest.Bubble(t, func(t *testing.T) {
-		network, server := transporttest.NewMemory(), NewServer(check)
+		network, server := transporttest.NewMemory(), NewServerWithFallback(fallback, check)
 		listener, err := network.Listen(t.Context(), "127.0.0.1:1")
 		require.NoError(t, err)
-		server.RegisterService(WithForwarding(service, "Current", "Refused"), nil)
+		server.RegisterService(&service, nil)
 		go func() { _ = server.Serve(listener) }()
 		defer server.Stop()
 		conn, err := Dial(network, "127.0.0.1:1")

@@ -31,8 +31,15 @@ const (
 
 // NewServer returns a gRPC server for nodes and regions that runs the checks before each call. The caller has to stop
 // it.
-func NewServer(checks ...Check) *grpc.Server {
-	s := grpc.NewServer(append(checkOptions(checks),
+func NewServer(checks ...Check) *grpc.Server { return newServer(checkOptions(checks)) }
+
+// NewServerWithFallback is NewServer with a handler for the methods that no service has.
+func NewServerWithFallback(fallback Fallback, checks ...Check) *grpc.Server {
+	return newServer(append(checkOptions(checks), grpc.UnknownServiceHandler(fallback.handle)))
+}
+
+func newServer(options []grpc.ServerOption) *grpc.Server {
+	s := grpc.NewServer(append(options,
 		grpc.ForceServerCodecV2(codec{}),
 		grpc.InitialWindowSize(streamWindow), grpc.InitialConnWindowSize(connWindow),
 		grpc.MaxRecvMsgSize(maxMessage), grpc.MaxSendMsgSize(maxMessage),

@@ -21,7 +21,7 @@ func (in *Invitations) Find(
 	}
 
 	if slices.Contains(in.peers.Names(), regionName) {
-		all, _ = in.remote.Invite(ctx, regionName, nil, conv) // List reports a failure
+		all, _ = in.listIn(ctx, regionName, conv) // List reports a failure
 		x = heldIn(all, secret)
 		if x != nil {
 			return x, regionName, nil

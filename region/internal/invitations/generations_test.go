@@ -10,6 +10,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/regiontest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/peers"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -43,7 +44,7 @@ func TestListReadsEachCreatorsGenerationOnceOrFails(t *testing.T) {
 		require.NoError(t, err)
 	}
 	own := func(queries int) ([]*logpb.Invitation, error) {
-		return New("aa", shard.Set{{Client: &limitedShard{sh, queries}}}, nil, nil, nil).Own(t.Context(), room)
+		return New("aa", shard.Set{{Client: &limitedShard{sh, queries}}}, peers.New("aa", nil, nil), nil).Own(t.Context(), room)
 	}
 	all, err := own(3) // the invitations, the entry version and the generation
 	require.NoError(t, err)

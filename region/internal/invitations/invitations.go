@@ -12,36 +12,26 @@ import (
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/internal/zones"
 	"github.com/parley-chat/parley/region/peers"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// Remote sends requests about invitations to another region.
-type Remote interface {
-	// Invite sends a change of an invitation to the region that stores it. If x is nil, Invite returns that region's
-	// invitations to a conversation.
-	Invite(ctx context.Context, region string, x *logpb.InvitationChange, conv event.Conv) ([]*logpb.Invitation, error)
-	// Adopt asks a region to run Invitations.Adopt.
-	Adopt(ctx context.Context, region string, x *logpb.Invitation) error
-	// MoveProgress is as in homes.Remote.
-	MoveProgress(ctx context.Context, region string, u *logpb.UserHome, convs []event.Conv) (homes.MoveProgress, error)
-}
-
 // Invitations changes and lists invitations, whichever region stores them.
 type Invitations struct {
+	regioncall.Caller
+
 	name   string // of this region
 	shards shard.Set
 	peers  *peers.Peers
 	zones  *zones.Zones
-	remote Remote // nil if the region never has links
 	joins  joinBatches
 }
 
 // New returns the Invitations of the named region.
-func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones, remote Remote) *Invitations {
-	return &Invitations{name: name, shards: shards, peers: p, zones: z, remote: remote}
+func New(name string, shards shard.Set, p *peers.Peers, z *zones.Zones) *Invitations {
+	return &Invitations{Caller: p.Caller(), name: name, shards: shards, peers: p, zones: z}
 }
 
 // listTimeout is how long List waits for a region.
@@ -57,7 +47,7 @@ func (in *Invitations) List(
 	}
 
 	list := func(ctx context.Context, name string) ([]*logpb.Invitation, error) {
-		return in.remote.Invite(ctx, name, nil, conv)
+		return in.listIn(ctx, name, conv)
 	}
 	for _, a := range fanout.Each(ctx, listTimeout, in.peers.All(), list) {
 		all[a.From] = a.Value
@@ -79,10 +69,10 @@ func (in *Invitations) Change(ctx context.Context, regionName string, x *logpb.I
 	switch {
 	case regionName == in.name:
 		return in.changeOwnInvitation(ctx, id, x)
-	case in.remote == nil || in.peers.IsRemoved(regionName):
+	case in.peers.IsStandalone() || in.peers.IsRemoved(regionName):
 		err = coded.New(coded.NotFound, sentence.InviteInvalid)
 	default:
-		if _, err = in.remote.Invite(ctx, regionName, x, event.Conv{}); !errors.Is(err, shard.ErrUnavailable) {
+		if err = in.changeIn(ctx, regionName, x); !errors.Is(err, shard.ErrUnavailable) {
 			return err
 		}
 	}
@@ -104,8 +94,7 @@ func (in *Invitations) JoinPublic(ctx context.Context, region string, conv event
 	if region == in.name {
 		return in.Change(ctx, region, x)
 	}
-	_, err := in.remote.Invite(ctx, region, x, event.Conv{})
-	return err
+	return in.changeIn(ctx, region, x)
 }
 
 // mayBeIn returns the error for an invitation that was not found while a region did not answer.
@@ -160,7 +149,7 @@ func (in *Invitations) changeOwnInvitation(ctx context.Context, id invitationID,
 func (in *Invitations) passInvitationChange(
 	ctx context.Context, id invitationID, x *logpb.InvitationChange,
 ) (isPassed bool, err error) {
-	if in.remote == nil {
+	if in.peers.IsStandalone() {
 		return false, nil
 	}
 

@@ -34,7 +34,7 @@ func TestJoinsShareEvents(t *testing.T) {
 				sh, room := regiontest.Open(t, 1, nil)[0], event.NewRoom()
 				shards := shard.Set{sh}
 				none := peers.New("aa", shards, nil)
-				r := New("aa", shards, none, zones.New("aa", shards, none), nil)
+				r := New("aa", shards, none, zones.New("aa", shards, none))
 				_, err := sh.Execute(t.Context(), &logpb.Command{CreateConversation: &logpb.ConversationChange{
 					Conv:    room[:],
 					By:      "host",

@@ -7,6 +7,9 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
+	"github.com/parley-chat/parley/region/homes"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -65,7 +68,7 @@ func (in *Invitations) Move(ctx context.Context, x *logpb.Invitation) (to string
 		}
 	}
 
-	if err := in.remote.Adopt(ctx, x.GetMovedTo(), x); err != nil {
+	if _, err := adoptCall.Ask(ctx, in, x.GetMovedTo(), x); err != nil {
 		return "", err
 	}
 	_, err = sh.Execute(ctx, &logpb.Command{MoveInvitation: &logpb.InvitationMove{Invitation: x, Done: true}})
@@ -85,16 +88,19 @@ func (in *Invitations) invitationTarget(ctx context.Context, user string) (strin
 
 	// Once it has applied the user's move, that region also has their memberships, without which it would drop the
 	// invitation.
-	there, err := in.remote.MoveProgress(ctx, home, u, nil)
+	there, err := homes.AskForProgress(ctx, in.peers, home, u, nil)
 	if err == nil && !there.HomeApplied {
 		err = fmt.Errorf("%w: the invitation is moving to region %s", shard.ErrUnavailable, home)
 	}
 	return home, err
 }
 
-// Adopt stores an invitation whose creator has moved to this region. It is idempotent.
-func (in *Invitations) Adopt(ctx context.Context, x *logpb.Invitation) error {
+var adoptCall = regioncall.Declare("/parley.link.v1.Region/Adopt", (*Invitations).adopt,
+	regioncall.Policy{Timeout: shard.Timeout, Callers: regioncall.AnyRegion, Unreachable: regioncall.Fails})
+
+// adopt stores an invitation whose creator has moved to this region. It is idempotent.
+func (in *Invitations) adopt(ctx context.Context, x *logpb.Invitation) (*querypb.InviteReply, error) {
 	move := &logpb.InvitationMove{Invitation: x, Adopt: true}
 	_, err := in.shards.Of(shard.ToConv(x.GetConv())).Execute(ctx, &logpb.Command{MoveInvitation: move})
-	return err
+	return &querypb.InviteReply{}, err
 }

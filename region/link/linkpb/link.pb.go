@@ -4,14 +4,13 @@
 // 	protoc        v3.21.12
 // source: region/link/linkpb/link.proto
 
-// The requests between regions. Changes only add fields.
+// Replication between regions. Changes only add fields. The other calls that have the name of the service Region are
+// declared with package regioncall.
 
 package linkpb
 
 import (
-	codedpb "github.com/parley-chat/parley/internal/util/coded/codedpb"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
-	querypb "github.com/parley-chat/parley/region/querypb"
 	protoreflect "google.golang.org/protobuf/reflect/protoreflect"
 	protoimpl "google.golang.org/protobuf/runtime/protoimpl"
 	reflect "reflect"
@@ -26,82 +25,6 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-type ConfirmRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
-	Shard         uint32                 `protobuf:"varint,2,opt,name=shard,proto3" json:"shard,omitempty"`
-	Shards        uint32                 `protobuf:"varint,3,opt,name=shards,proto3" json:"shards,omitempty"`
-	Origin        string                 `protobuf:"bytes,4,opt,name=origin,proto3" json:"origin,omitempty"` // of its log
-	Row           uint64                 `protobuf:"varint,5,opt,name=row,proto3" json:"row,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ConfirmRequest) Reset() {
-	*x = ConfirmRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ConfirmRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ConfirmRequest) ProtoMessage() {}
-
-func (x *ConfirmRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ConfirmRequest.ProtoReflect.Descriptor instead.
-func (*ConfirmRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
-}
-
-func (x *ConfirmRequest) GetRegion() string {
-	if x != nil {
-		return x.Region
-	}
-	return ""
-}
-
-func (x *ConfirmRequest) GetShard() uint32 {
-	if x != nil {
-		return x.Shard
-	}
-	return 0
-}
-
-func (x *ConfirmRequest) GetShards() uint32 {
-	if x != nil {
-		return x.Shards
-	}
-	return 0
-}
-
-func (x *ConfirmRequest) GetOrigin() string {
-	if x != nil {
-		return x.Origin
-	}
-	return ""
-}
-
-func (x *ConfirmRequest) GetRow() uint64 {
-	if x != nil {
-		return x.Row
-	}
-	return 0
-}
-
 type HeardRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the region that asks
@@ -114,7 +37,7 @@ type HeardRequest struct {
 
 func (x *HeardRequest) Reset() {
 	*x = HeardRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -126,7 +49,7 @@ func (x *HeardRequest) String() string {
 func (*HeardRequest) ProtoMessage() {}
 
 func (x *HeardRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[0]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -139,7 +62,7 @@ func (x *HeardRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeardRequest.ProtoReflect.Descriptor instead.
 func (*HeardRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{0}
 }
 
 func (x *HeardRequest) GetRegion() string {
@@ -170,186 +93,6 @@ func (x *HeardRequest) GetLost() string {
 	return ""
 }
 
-type InviteRequest struct {
-	state         protoimpl.MessageState  `protogen:"open.v1"`
-	Change        *logpb.InvitationChange `protobuf:"bytes,1,opt,name=change,proto3" json:"change,omitempty"`
-	Conv          []byte                  `protobuf:"bytes,2,opt,name=conv,proto3" json:"conv,omitempty"` // instead of change: return its invitations
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *InviteRequest) Reset() {
-	*x = InviteRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *InviteRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*InviteRequest) ProtoMessage() {}
-
-func (x *InviteRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use InviteRequest.ProtoReflect.Descriptor instead.
-func (*InviteRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
-}
-
-func (x *InviteRequest) GetChange() *logpb.InvitationChange {
-	if x != nil {
-		return x.Change
-	}
-	return nil
-}
-
-func (x *InviteRequest) GetConv() []byte {
-	if x != nil {
-		return x.Conv
-	}
-	return nil
-}
-
-type InviteReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Invitations   []*logpb.Invitation    `protobuf:"bytes,1,rep,name=invitations,proto3" json:"invitations,omitempty"`
-	Code          string                 `protobuf:"bytes,2,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
-	Message       string                 `protobuf:"bytes,3,opt,name=message,proto3" json:"message,omitempty"`
-	Detail        *codedpb.Detail        `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *InviteReply) Reset() {
-	*x = InviteReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *InviteReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*InviteReply) ProtoMessage() {}
-
-func (x *InviteReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use InviteReply.ProtoReflect.Descriptor instead.
-func (*InviteReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
-}
-
-func (x *InviteReply) GetInvitations() []*logpb.Invitation {
-	if x != nil {
-		return x.Invitations
-	}
-	return nil
-}
-
-func (x *InviteReply) GetCode() string {
-	if x != nil {
-		return x.Code
-	}
-	return ""
-}
-
-func (x *InviteReply) GetMessage() string {
-	if x != nil {
-		return x.Message
-	}
-	return ""
-}
-
-func (x *InviteReply) GetDetail() *codedpb.Detail {
-	if x != nil {
-		return x.Detail
-	}
-	return nil
-}
-
-type ChangeRoomReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Code          string                 `protobuf:"bytes,1,opt,name=code,proto3" json:"code,omitempty"` // of a refusal
-	Message       string                 `protobuf:"bytes,2,opt,name=message,proto3" json:"message,omitempty"`
-	Detail        *codedpb.Detail        `protobuf:"bytes,3,opt,name=detail,proto3" json:"detail,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ChangeRoomReply) Reset() {
-	*x = ChangeRoomReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ChangeRoomReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ChangeRoomReply) ProtoMessage() {}
-
-func (x *ChangeRoomReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ChangeRoomReply.ProtoReflect.Descriptor instead.
-func (*ChangeRoomReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
-}
-
-func (x *ChangeRoomReply) GetCode() string {
-	if x != nil {
-		return x.Code
-	}
-	return ""
-}
-
-func (x *ChangeRoomReply) GetMessage() string {
-	if x != nil {
-		return x.Message
-	}
-	return ""
-}
-
-func (x *ChangeRoomReply) GetDetail() *codedpb.Detail {
-	if x != nil {
-		return x.Detail
-	}
-	return nil
-}
-
 type ReadRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // the reader's region
@@ -367,7 +110,7 @@ type ReadRequest struct {
 
 func (x *ReadRequest) Reset() {
 	*x = ReadRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -379,7 +122,7 @@ func (x *ReadRequest) String() string {
 func (*ReadRequest) ProtoMessage() {}
 
 func (x *ReadRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[1]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -392,7 +135,7 @@ func (x *ReadRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReadRequest.ProtoReflect.Descriptor instead.
 func (*ReadRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{1}
 }
 
 func (x *ReadRequest) GetRegion() string {
@@ -473,7 +216,7 @@ type Rows struct {
 
 func (x *Rows) Reset() {
 	*x = Rows{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -485,7 +228,7 @@ func (x *Rows) String() string {
 func (*Rows) ProtoMessage() {}
 
 func (x *Rows) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -498,7 +241,7 @@ func (x *Rows) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rows.ProtoReflect.Descriptor instead.
 func (*Rows) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *Rows) GetOrigin() string {
@@ -563,7 +306,7 @@ type ClockSample struct {
 
 func (x *ClockSample) Reset() {
 	*x = ClockSample{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -575,7 +318,7 @@ func (x *ClockSample) String() string {
 func (*ClockSample) ProtoMessage() {}
 
 func (x *ClockSample) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -588,7 +331,7 @@ func (x *ClockSample) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ClockSample.ProtoReflect.Descriptor instead.
 func (*ClockSample) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *ClockSample) GetNode() string {
@@ -632,7 +375,7 @@ type ReachedRequest struct {
 
 func (x *ReachedRequest) Reset() {
 	*x = ReachedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -644,7 +387,7 @@ func (x *ReachedRequest) String() string {
 func (*ReachedRequest) ProtoMessage() {}
 
 func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -657,7 +400,7 @@ func (x *ReachedRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedRequest.ProtoReflect.Descriptor instead.
 func (*ReachedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *ReachedRequest) GetRegion() string {
@@ -703,7 +446,7 @@ type ReachedReply struct {
 
 func (x *ReachedReply) Reset() {
 	*x = ReachedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -715,7 +458,7 @@ func (x *ReachedReply) String() string {
 func (*ReachedReply) ProtoMessage() {}
 
 func (x *ReachedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -728,7 +471,7 @@ func (x *ReachedReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachedReply.ProtoReflect.Descriptor instead.
 func (*ReachedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{5}
 }
 
 type CompareRequest struct {
@@ -746,7 +489,7 @@ type CompareRequest struct {
 
 func (x *CompareRequest) Reset() {
 	*x = CompareRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -758,7 +501,7 @@ func (x *CompareRequest) String() string {
 func (*CompareRequest) ProtoMessage() {}
 
 func (x *CompareRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -771,7 +514,7 @@ func (x *CompareRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CompareRequest.ProtoReflect.Descriptor instead.
 func (*CompareRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *CompareRequest) GetRegion() string {
@@ -837,7 +580,7 @@ type ReconcileBatch struct {
 
 func (x *ReconcileBatch) Reset() {
 	*x = ReconcileBatch{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -849,7 +592,7 @@ func (x *ReconcileBatch) String() string {
 func (*ReconcileBatch) ProtoMessage() {}
 
 func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -862,7 +605,7 @@ func (x *ReconcileBatch) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReconcileBatch.ProtoReflect.Descriptor instead.
 func (*ReconcileBatch) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *ReconcileBatch) GetOrigin() string {
@@ -913,7 +656,7 @@ type GreetRequest struct {
 
 func (x *GreetRequest) Reset() {
 	*x = GreetRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -925,7 +668,7 @@ func (x *GreetRequest) String() string {
 func (*GreetRequest) ProtoMessage() {}
 
 func (x *GreetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -938,7 +681,7 @@ func (x *GreetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetRequest.ProtoReflect.Descriptor instead.
 func (*GreetRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *GreetRequest) GetLastRows() bool {
@@ -1001,7 +744,7 @@ type GreetReply struct {
 
 func (x *GreetReply) Reset() {
 	*x = GreetReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1013,7 +756,7 @@ func (x *GreetReply) String() string {
 func (*GreetReply) ProtoMessage() {}
 
 func (x *GreetReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1026,7 +769,7 @@ func (x *GreetReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GreetReply.ProtoReflect.Descriptor instead.
 func (*GreetReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *GreetReply) GetRegion() string {
@@ -1159,7 +902,7 @@ type PacketLoss struct {
 
 func (x *PacketLoss) Reset() {
 	*x = PacketLoss{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1171,7 +914,7 @@ func (x *PacketLoss) String() string {
 func (*PacketLoss) ProtoMessage() {}
 
 func (x *PacketLoss) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1184,7 +927,7 @@ func (x *PacketLoss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PacketLoss.ProtoReflect.Descriptor instead.
 func (*PacketLoss) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *PacketLoss) GetPercent() float64 {
@@ -1212,7 +955,7 @@ type ReachableRegion struct {
 
 func (x *ReachableRegion) Reset() {
 	*x = ReachableRegion{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1224,7 +967,7 @@ func (x *ReachableRegion) String() string {
 func (*ReachableRegion) ProtoMessage() {}
 
 func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1237,7 +980,7 @@ func (x *ReachableRegion) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReachableRegion.ProtoReflect.Descriptor instead.
 func (*ReachableRegion) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReachableRegion) GetRegion() string {
@@ -1265,7 +1008,7 @@ type PeopleRequest struct {
 
 func (x *PeopleRequest) Reset() {
 	*x = PeopleRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1277,7 +1020,7 @@ func (x *PeopleRequest) String() string {
 func (*PeopleRequest) ProtoMessage() {}
 
 func (x *PeopleRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1290,7 +1033,7 @@ func (x *PeopleRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeopleRequest.ProtoReflect.Descriptor instead.
 func (*PeopleRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *PeopleRequest) GetRegion() string {
@@ -1326,7 +1069,7 @@ type PeopleReply struct {
 
 func (x *PeopleReply) Reset() {
 	*x = PeopleReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1338,7 +1081,7 @@ func (x *PeopleReply) String() string {
 func (*PeopleReply) ProtoMessage() {}
 
 func (x *PeopleReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[17]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1351,7 +1094,7 @@ func (x *PeopleReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PeopleReply.ProtoReflect.Descriptor instead.
 func (*PeopleReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{17}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *PeopleReply) GetShard() uint32 {
@@ -1375,502 +1118,6 @@ func (x *PeopleReply) GetIsFirstLink() bool {
 	return false
 }
 
-type HomeRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	Assign        string                 `protobuf:"bytes,2,opt,name=assign,proto3" json:"assign,omitempty"` // becomes the user's home if they have none; only for the region that assigns homes
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *HomeRequest) Reset() {
-	*x = HomeRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *HomeRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*HomeRequest) ProtoMessage() {}
-
-func (x *HomeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[18]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use HomeRequest.ProtoReflect.Descriptor instead.
-func (*HomeRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{18}
-}
-
-func (x *HomeRequest) GetUser() string {
-	if x != nil {
-		return x.User
-	}
-	return ""
-}
-
-func (x *HomeRequest) GetAssign() string {
-	if x != nil {
-		return x.Assign
-	}
-	return ""
-}
-
-type HomeReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Home          string                 `protobuf:"bytes,1,opt,name=home,proto3" json:"home,omitempty"` // empty if the user is unknown
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *HomeReply) Reset() {
-	*x = HomeReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *HomeReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*HomeReply) ProtoMessage() {}
-
-func (x *HomeReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[19]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use HomeReply.ProtoReflect.Descriptor instead.
-func (*HomeReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{19}
-}
-
-func (x *HomeReply) GetHome() string {
-	if x != nil {
-		return x.Home
-	}
-	return ""
-}
-
-type PageRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
-	Forward       bool                   `protobuf:"varint,2,opt,name=forward,proto3" json:"forward,omitempty"`
-	After         []*logpb.Pos           `protobuf:"bytes,3,rep,name=after,proto3" json:"after,omitempty"`
-	Before        *logpb.Pos             `protobuf:"bytes,4,opt,name=before,proto3" json:"before,omitempty"`
-	BeforeTs      int64                  `protobuf:"varint,5,opt,name=before_ts,json=beforeTs,proto3" json:"before_ts,omitempty"` // the stamp of before, if it is known
-	BeforeN       uint32                 `protobuf:"varint,6,opt,name=before_n,json=beforeN,proto3" json:"before_n,omitempty"`
-	BeforeOrigin  string                 `protobuf:"bytes,7,opt,name=before_origin,json=beforeOrigin,proto3" json:"before_origin,omitempty"`
-	Upto          []*logpb.Pos           `protobuf:"bytes,8,rep,name=upto,proto3" json:"upto,omitempty"`
-	Bounded       bool                   `protobuf:"varint,9,opt,name=bounded,proto3" json:"bounded,omitempty"` // upto applies, even if it is empty
-	Limit         uint32                 `protobuf:"varint,10,opt,name=limit,proto3" json:"limit,omitempty"`
-	Bytes         uint32                 `protobuf:"varint,11,opt,name=bytes,proto3" json:"bytes,omitempty"`
-	AskedRegions  []string               `protobuf:"bytes,12,rep,name=asked_regions,json=askedRegions,proto3" json:"asked_regions,omitempty"`  // do not read missing events from these regions
-	LocalOnly     bool                   `protobuf:"varint,13,opt,name=local_only,json=localOnly,proto3" json:"local_only,omitempty"`          // do not read from any other region
-	ThreadOrigin  string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // only the thread to which this event belongs
-	ThreadSeq     uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
-	CountReplies  bool                   `protobuf:"varint,382,opt,name=count_replies,json=countReplies,proto3" json:"count_replies,omitempty"`
-	Messages      []*logpb.Pos           `protobuf:"bytes,830,rep,name=messages,proto3" json:"messages,omitempty"`                                  // only these, with their latest text
-	Zones         []string               `protobuf:"bytes,1000,rep,name=zones,proto3" json:"zones,omitempty"`                                       // as in ReadRequest
-	Region        string                 `protobuf:"bytes,1001,opt,name=region,proto3" json:"region,omitempty"`                                     // the region that asks
-	AllowsTrimmed bool                   `protobuf:"varint,3700,opt,name=allows_trimmed,json=allowsTrimmed,proto3" json:"allows_trimmed,omitempty"` // always set; 1.3.0 needs it
-	Wanted        []*logpb.Pos           `protobuf:"bytes,3701,rep,name=wanted,proto3" json:"wanted,omitempty"`                                     // as in history.Request
-	Select        uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"`                                    // a state.Selection
-	ReactionsTo   *logpb.Pos             `protobuf:"bytes,3801,opt,name=reactions_to,json=reactionsTo,proto3" json:"reactions_to,omitempty"`
-	Purpose       *uint32                `protobuf:"varint,4000,opt,name=purpose,proto3,oneof" json:"purpose,omitempty"` // a history.Purpose
-	Reader        string                 `protobuf:"bytes,4400,opt,name=reader,proto3" json:"reader,omitempty"`          // the user in whose turn a person's page is read
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *PageRequest) Reset() {
-	*x = PageRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *PageRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*PageRequest) ProtoMessage() {}
-
-func (x *PageRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[20]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use PageRequest.ProtoReflect.Descriptor instead.
-func (*PageRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{20}
-}
-
-func (x *PageRequest) GetConv() []byte {
-	if x != nil {
-		return x.Conv
-	}
-	return nil
-}
-
-func (x *PageRequest) GetForward() bool {
-	if x != nil {
-		return x.Forward
-	}
-	return false
-}
-
-func (x *PageRequest) GetAfter() []*logpb.Pos {
-	if x != nil {
-		return x.After
-	}
-	return nil
-}
-
-func (x *PageRequest) GetBefore() *logpb.Pos {
-	if x != nil {
-		return x.Before
-	}
-	return nil
-}
-
-func (x *PageRequest) GetBeforeTs() int64 {
-	if x != nil {
-		return x.BeforeTs
-	}
-	return 0
-}
-
-func (x *PageRequest) GetBeforeN() uint32 {
-	if x != nil {
-		return x.BeforeN
-	}
-	return 0
-}
-
-func (x *PageRequest) GetBeforeOrigin() string {
-	if x != nil {
-		return x.BeforeOrigin
-	}
-	return ""
-}
-
-func (x *PageRequest) GetUpto() []*logpb.Pos {
-	if x != nil {
-		return x.Upto
-	}
-	return nil
-}
-
-func (x *PageRequest) GetBounded() bool {
-	if x != nil {
-		return x.Bounded
-	}
-	return false
-}
-
-func (x *PageRequest) GetLimit() uint32 {
-	if x != nil {
-		return x.Limit
-	}
-	return 0
-}
-
-func (x *PageRequest) GetBytes() uint32 {
-	if x != nil {
-		return x.Bytes
-	}
-	return 0
-}
-
-func (x *PageRequest) GetAskedRegions() []string {
-	if x != nil {
-		return x.AskedRegions
-	}
-	return nil
-}
-
-func (x *PageRequest) GetLocalOnly() bool {
-	if x != nil {
-		return x.LocalOnly
-	}
-	return false
-}
-
-func (x *PageRequest) GetThreadOrigin() string {
-	if x != nil {
-		return x.ThreadOrigin
-	}
-	return ""
-}
-
-func (x *PageRequest) GetThreadSeq() uint64 {
-	if x != nil {
-		return x.ThreadSeq
-	}
-	return 0
-}
-
-func (x *PageRequest) GetCountReplies() bool {
-	if x != nil {
-		return x.CountReplies
-	}
-	return false
-}
-
-func (x *PageRequest) GetMessages() []*logpb.Pos {
-	if x != nil {
-		return x.Messages
-	}
-	return nil
-}
-
-func (x *PageRequest) GetZones() []string {
-	if x != nil {
-		return x.Zones
-	}
-	return nil
-}
-
-func (x *PageRequest) GetRegion() string {
-	if x != nil {
-		return x.Region
-	}
-	return ""
-}
-
-func (x *PageRequest) GetAllowsTrimmed() bool {
-	if x != nil {
-		return x.AllowsTrimmed
-	}
-	return false
-}
-
-func (x *PageRequest) GetWanted() []*logpb.Pos {
-	if x != nil {
-		return x.Wanted
-	}
-	return nil
-}
-
-func (x *PageRequest) GetSelect() uint32 {
-	if x != nil {
-		return x.Select
-	}
-	return 0
-}
-
-func (x *PageRequest) GetReactionsTo() *logpb.Pos {
-	if x != nil {
-		return x.ReactionsTo
-	}
-	return nil
-}
-
-func (x *PageRequest) GetPurpose() uint32 {
-	if x != nil && x.Purpose != nil {
-		return *x.Purpose
-	}
-	return 0
-}
-
-func (x *PageRequest) GetReader() string {
-	if x != nil {
-		return x.Reader
-	}
-	return ""
-}
-
-type PageReply struct {
-	state           protoimpl.MessageState `protogen:"open.v1"`
-	Events          []*logpb.Event         `protobuf:"bytes,1,rep,name=events,proto3" json:"events,omitempty"`
-	More            bool                   `protobuf:"varint,2,opt,name=more,proto3" json:"more,omitempty"`
-	BeforeTs        int64                  `protobuf:"varint,3,opt,name=before_ts,json=beforeTs,proto3" json:"before_ts,omitempty"`
-	BeforeN         uint32                 `protobuf:"varint,4,opt,name=before_n,json=beforeN,proto3" json:"before_n,omitempty"`
-	BeforeOrigin    string                 `protobuf:"bytes,5,opt,name=before_origin,json=beforeOrigin,proto3" json:"before_origin,omitempty"`
-	ThreadOrigin    string                 `protobuf:"bytes,380,opt,name=thread_origin,json=threadOrigin,proto3" json:"thread_origin,omitempty"` // the first event of the thread
-	ThreadSeq       uint64                 `protobuf:"varint,381,opt,name=thread_seq,json=threadSeq,proto3" json:"thread_seq,omitempty"`
-	Replies         []uint32               `protobuf:"varint,382,rep,packed,name=replies,proto3" json:"replies,omitempty"` // to each of events; none if there are no replies
-	Threads         []*logpb.ThreadView    `protobuf:"bytes,1700,rep,name=threads,proto3" json:"threads,omitempty"`
-	Select          uint32                 `protobuf:"varint,3800,opt,name=select,proto3" json:"select,omitempty"` // as requested; 1.3.0 needs it
-	Changes         []*logpb.Changes       `protobuf:"bytes,3801,rep,name=changes,proto3" json:"changes,omitempty"`
-	IsCut           bool                   `protobuf:"varint,4000,opt,name=is_cut,json=isCut,proto3" json:"is_cut,omitempty"`                                 // as in history.Page
-	IsFromReplica   bool                   `protobuf:"varint,4001,opt,name=is_from_replica,json=isFromReplica,proto3" json:"is_from_replica,omitempty"`       // as in history.Page
-	AwaitsDump      *bool                  `protobuf:"varint,4002,opt,name=awaits_dump,json=awaitsDump,proto3,oneof" json:"awaits_dump,omitempty"`            // as in history.Page
-	HasWholeHistory bool                   `protobuf:"varint,4600,opt,name=has_whole_history,json=hasWholeHistory,proto3" json:"has_whole_history,omitempty"` // as in history.Page
-	WorkMicros      int64                  `protobuf:"varint,4003,opt,name=work_micros,json=workMicros,proto3" json:"work_micros,omitempty"`                  // how long the region took to prepare the page
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
-}
-
-func (x *PageReply) Reset() {
-	*x = PageReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *PageReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*PageReply) ProtoMessage() {}
-
-func (x *PageReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[21]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use PageReply.ProtoReflect.Descriptor instead.
-func (*PageReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{21}
-}
-
-func (x *PageReply) GetEvents() []*logpb.Event {
-	if x != nil {
-		return x.Events
-	}
-	return nil
-}
-
-func (x *PageReply) GetMore() bool {
-	if x != nil {
-		return x.More
-	}
-	return false
-}
-
-func (x *PageReply) GetBeforeTs() int64 {
-	if x != nil {
-		return x.BeforeTs
-	}
-	return 0
-}
-
-func (x *PageReply) GetBeforeN() uint32 {
-	if x != nil {
-		return x.BeforeN
-	}
-	return 0
-}
-
-func (x *PageReply) GetBeforeOrigin() string {
-	if x != nil {
-		return x.BeforeOrigin
-	}
-	return ""
-}
-
-func (x *PageReply) GetThreadOrigin() string {
-	if x != nil {
-		return x.ThreadOrigin
-	}
-	return ""
-}
-
-func (x *PageReply) GetThreadSeq() uint64 {
-	if x != nil {
-		return x.ThreadSeq
-	}
-	return 0
-}
-
-func (x *PageReply) GetReplies() []uint32 {
-	if x != nil {
-		return x.Replies
-	}
-	return nil
-}
-
-func (x *PageReply) GetThreads() []*logpb.ThreadView {
-	if x != nil {
-		return x.Threads
-	}
-	return nil
-}
-
-func (x *PageReply) GetSelect() uint32 {
-	if x != nil {
-		return x.Select
-	}
-	return 0
-}
-
-func (x *PageReply) GetChanges() []*logpb.Changes {
-	if x != nil {
-		return x.Changes
-	}
-	return nil
-}
-
-func (x *PageReply) GetIsCut() bool {
-	if x != nil {
-		return x.IsCut
-	}
-	return false
-}
-
-func (x *PageReply) GetIsFromReplica() bool {
-	if x != nil {
-		return x.IsFromReplica
-	}
-	return false
-}
-
-func (x *PageReply) GetAwaitsDump() bool {
-	if x != nil && x.AwaitsDump != nil {
-		return *x.AwaitsDump
-	}
-	return false
-}
-
-func (x *PageReply) GetHasWholeHistory() bool {
-	if x != nil {
-		return x.HasWholeHistory
-	}
-	return false
-}
-
-func (x *PageReply) GetWorkMicros() int64 {
-	if x != nil {
-		return x.WorkMicros
-	}
-	return 0
-}
-
 type IntroduceRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
@@ -1882,7 +1129,7 @@ type IntroduceRequest struct {
 
 func (x *IntroduceRequest) Reset() {
 	*x = IntroduceRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1894,7 +1141,7 @@ func (x *IntroduceRequest) String() string {
 func (*IntroduceRequest) ProtoMessage() {}
 
 func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[22]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1907,7 +1154,7 @@ func (x *IntroduceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use IntroduceRequest.ProtoReflect.Descriptor instead.
 func (*IntroduceRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{22}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *IntroduceRequest) GetConv() []byte {
@@ -1931,387 +1178,6 @@ func (x *IntroduceRequest) GetRegion() string {
 	return ""
 }
 
-type EraseRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	OnlyCount     bool                   `protobuf:"varint,2,opt,name=only_count,json=onlyCount,proto3" json:"only_count,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *EraseRequest) Reset() {
-	*x = EraseRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *EraseRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*EraseRequest) ProtoMessage() {}
-
-func (x *EraseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[23]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use EraseRequest.ProtoReflect.Descriptor instead.
-func (*EraseRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{23}
-}
-
-func (x *EraseRequest) GetUser() string {
-	if x != nil {
-		return x.User
-	}
-	return ""
-}
-
-func (x *EraseRequest) GetOnlyCount() bool {
-	if x != nil {
-		return x.OnlyCount
-	}
-	return false
-}
-
-type EraseReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Events        uint64                 `protobuf:"varint,1,opt,name=events,proto3" json:"events,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *EraseReply) Reset() {
-	*x = EraseReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *EraseReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*EraseReply) ProtoMessage() {}
-
-func (x *EraseReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[24]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use EraseReply.ProtoReflect.Descriptor instead.
-func (*EraseReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{24}
-}
-
-func (x *EraseReply) GetEvents() uint64 {
-	if x != nil {
-		return x.Events
-	}
-	return 0
-}
-
-type RoomSignersRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	User          string                 `protobuf:"bytes,1,opt,name=user,proto3" json:"user,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RoomSignersRequest) Reset() {
-	*x = RoomSignersRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RoomSignersRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RoomSignersRequest) ProtoMessage() {}
-
-func (x *RoomSignersRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[25]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RoomSignersRequest.ProtoReflect.Descriptor instead.
-func (*RoomSignersRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{25}
-}
-
-func (x *RoomSignersRequest) GetUser() string {
-	if x != nil {
-		return x.User
-	}
-	return ""
-}
-
-type RoomSignersReply struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Creators      []string               `protobuf:"bytes,1,rep,name=creators,proto3" json:"creators,omitempty"`
-	Others        []string               `protobuf:"bytes,2,rep,name=others,proto3" json:"others,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *RoomSignersReply) Reset() {
-	*x = RoomSignersReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *RoomSignersReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*RoomSignersReply) ProtoMessage() {}
-
-func (x *RoomSignersReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[26]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use RoomSignersReply.ProtoReflect.Descriptor instead.
-func (*RoomSignersReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{26}
-}
-
-func (x *RoomSignersReply) GetCreators() []string {
-	if x != nil {
-		return x.Creators
-	}
-	return nil
-}
-
-func (x *RoomSignersReply) GetOthers() []string {
-	if x != nil {
-		return x.Others
-	}
-	return nil
-}
-
-type ArrivedRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	UserHome      *logpb.UserHome        `protobuf:"bytes,1,opt,name=user_home,json=userHome,proto3" json:"user_home,omitempty"`
-	Convs         [][]byte               `protobuf:"bytes,2,rep,name=convs,proto3" json:"convs,omitempty"`
-	Region        string                 `protobuf:"bytes,4300,opt,name=region,proto3" json:"region,omitempty"` // that asks
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ArrivedRequest) Reset() {
-	*x = ArrivedRequest{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ArrivedRequest) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ArrivedRequest) ProtoMessage() {}
-
-func (x *ArrivedRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[27]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ArrivedRequest.ProtoReflect.Descriptor instead.
-func (*ArrivedRequest) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{27}
-}
-
-func (x *ArrivedRequest) GetUserHome() *logpb.UserHome {
-	if x != nil {
-		return x.UserHome
-	}
-	return nil
-}
-
-func (x *ArrivedRequest) GetConvs() [][]byte {
-	if x != nil {
-		return x.Convs
-	}
-	return nil
-}
-
-func (x *ArrivedRequest) GetRegion() string {
-	if x != nil {
-		return x.Region
-	}
-	return ""
-}
-
-type ArrivedReply struct {
-	state         protoimpl.MessageState  `protogen:"open.v1"`
-	HomeApplied   bool                    `protobuf:"varint,1,opt,name=home_applied,json=homeApplied,proto3" json:"home_applied,omitempty"` // all shards have the user's home from this move or a later one
-	Backfilling   uint32                  `protobuf:"varint,2,opt,name=backfilling,proto3" json:"backfilling,omitempty"`                    // number of their conversations whose earlier events are not complete
-	Complete      []*CompleteConversation `protobuf:"bytes,3,rep,name=complete,proto3" json:"complete,omitempty"`
-	FillsGaps     bool                    `protobuf:"varint,4300,opt,name=fills_gaps,json=fillsGaps,proto3" json:"fills_gaps,omitempty"` // the region that asks has none of the events that complete counts as lost; 1.3.0 needs it
-	Obstacle      string                  `protobuf:"bytes,4301,opt,name=obstacle,proto3" json:"obstacle,omitempty"`                     // what an operator must change before the backfills can finish
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *ArrivedReply) Reset() {
-	*x = ArrivedReply{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *ArrivedReply) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*ArrivedReply) ProtoMessage() {}
-
-func (x *ArrivedReply) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[28]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use ArrivedReply.ProtoReflect.Descriptor instead.
-func (*ArrivedReply) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{28}
-}
-
-func (x *ArrivedReply) GetHomeApplied() bool {
-	if x != nil {
-		return x.HomeApplied
-	}
-	return false
-}
-
-func (x *ArrivedReply) GetBackfilling() uint32 {
-	if x != nil {
-		return x.Backfilling
-	}
-	return 0
-}
-
-func (x *ArrivedReply) GetComplete() []*CompleteConversation {
-	if x != nil {
-		return x.Complete
-	}
-	return nil
-}
-
-func (x *ArrivedReply) GetFillsGaps() bool {
-	if x != nil {
-		return x.FillsGaps
-	}
-	return false
-}
-
-func (x *ArrivedReply) GetObstacle() string {
-	if x != nil {
-		return x.Obstacle
-	}
-	return ""
-}
-
-// CompleteConversation is a conversation of which the region has all events up to some heads, except lost ones.
-type CompleteConversation struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Conv          []byte                 `protobuf:"bytes,1,opt,name=conv,proto3" json:"conv,omitempty"`
-	Heads         []*logpb.Pos           `protobuf:"bytes,2,rep,name=heads,proto3" json:"heads,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
-}
-
-func (x *CompleteConversation) Reset() {
-	*x = CompleteConversation{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
-	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-	ms.StoreMessageInfo(mi)
-}
-
-func (x *CompleteConversation) String() string {
-	return protoimpl.X.MessageStringOf(x)
-}
-
-func (*CompleteConversation) ProtoMessage() {}
-
-func (x *CompleteConversation) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[29]
-	if x != nil {
-		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
-		if ms.LoadMessageInfo() == nil {
-			ms.StoreMessageInfo(mi)
-		}
-		return ms
-	}
-	return mi.MessageOf(x)
-}
-
-// Deprecated: Use CompleteConversation.ProtoReflect.Descriptor instead.
-func (*CompleteConversation) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{29}
-}
-
-func (x *CompleteConversation) GetConv() []byte {
-	if x != nil {
-		return x.Conv
-	}
-	return nil
-}
-
-func (x *CompleteConversation) GetHeads() []*logpb.Pos {
-	if x != nil {
-		return x.Heads
-	}
-	return nil
-}
-
 // RelayedFrames has frames between a roaming client and its home region. The first message to the home region has only the
 // entry point.
 type RelayedFrames struct {
@@ -2329,7 +1195,7 @@ type RelayedFrames struct {
 
 func (x *RelayedFrames) Reset() {
 	*x = RelayedFrames{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[30]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2341,7 +1207,7 @@ func (x *RelayedFrames) String() string {
 func (*RelayedFrames) ProtoMessage() {}
 
 func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[30]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2354,7 +1220,7 @@ func (x *RelayedFrames) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RelayedFrames.ProtoReflect.Descriptor instead.
 func (*RelayedFrames) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{30}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *RelayedFrames) GetEntryPoint() *EntryPoint {
@@ -2413,7 +1279,7 @@ type EntryPoint struct {
 
 func (x *EntryPoint) Reset() {
 	*x = EntryPoint{}
-	mi := &file_region_link_linkpb_link_proto_msgTypes[31]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2425,7 +1291,7 @@ func (x *EntryPoint) String() string {
 func (*EntryPoint) ProtoMessage() {}
 
 func (x *EntryPoint) ProtoReflect() protoreflect.Message {
-	mi := &file_region_link_linkpb_link_proto_msgTypes[31]
+	mi := &file_region_link_linkpb_link_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2438,7 +1304,7 @@ func (x *EntryPoint) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EntryPoint.ProtoReflect.Descriptor instead.
 func (*EntryPoint) Descriptor() ([]byte, []int) {
-	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{31}
+	return file_region_link_linkpb_link_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *EntryPoint) GetRegion() string {
@@ -2480,30 +1346,12 @@ var File_region_link_linkpb_link_proto protoreflect.FileDescriptor
 
 const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\n" +
-	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a(internal/util/coded/codedpb/detail.proto\x1a$region/commitlog/logpb/binding.proto\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\x1a\"region/commitlog/logpb/rooms.proto\x1a$region/commitlog/logpb/sign_up.proto\x1a\x1aregion/querypb/query.proto\x1a\x1eregion/querypb/recipient.proto\x1a\x1dregion/querypb/replicas.proto\"\x80\x01\n" +
-	"\x0eConfirmRequest\x12\x16\n" +
-	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
-	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
-	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x16\n" +
-	"\x06origin\x18\x04 \x01(\tR\x06origin\x12\x10\n" +
-	"\x03row\x18\x05 \x01(\x04R\x03row\"h\n" +
+	"\x1dregion/link/linkpb/link.proto\x12\x0eparley.link.v1\x1a region/commitlog/logpb/log.proto\x1a\"region/commitlog/logpb/login.proto\x1a%region/commitlog/logpb/position.proto\"h\n" +
 	"\fHeardRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
 	"\x06shards\x18\x03 \x01(\rR\x06shards\x12\x12\n" +
-	"\x04lost\x18\x04 \x01(\tR\x04lost\"\\\n" +
-	"\rInviteRequest\x127\n" +
-	"\x06change\x18\x01 \x01(\v2\x1f.parley.log.v1.InvitationChangeR\x06change\x12\x12\n" +
-	"\x04conv\x18\x02 \x01(\fR\x04conv\"\xa9\x01\n" +
-	"\vInviteReply\x12;\n" +
-	"\vinvitations\x18\x01 \x03(\v2\x19.parley.log.v1.InvitationR\vinvitations\x12\x12\n" +
-	"\x04code\x18\x02 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x03 \x01(\tR\amessage\x12/\n" +
-	"\x06detail\x18\x04 \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\"p\n" +
-	"\x0fChangeRoomReply\x12\x12\n" +
-	"\x04code\x18\x01 \x01(\tR\x04code\x12\x18\n" +
-	"\amessage\x18\x02 \x01(\tR\amessage\x12/\n" +
-	"\x06detail\x18\x03 \x01(\v2\x17.parley.coded.v1.DetailR\x06detail\"\xfe\x01\n" +
+	"\x04lost\x18\x04 \x01(\tR\x04lost\"\xfe\x01\n" +
 	"\vReadRequest\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
 	"\x05shard\x18\x02 \x01(\rR\x05shard\x12\x16\n" +
@@ -2593,94 +1441,11 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\vPeopleReply\x12\x14\n" +
 	"\x05shard\x18\x01 \x01(\rR\x05shard\x12,\n" +
 	"\x06people\x18\x02 \x03(\v2\x14.parley.log.v1.LoginR\x06people\x12\"\n" +
-	"\ris_first_link\x18\x03 \x01(\bR\visFirstLink\"9\n" +
-	"\vHomeRequest\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x16\n" +
-	"\x06assign\x18\x02 \x01(\tR\x06assign\"\x1f\n" +
-	"\tHomeReply\x12\x12\n" +
-	"\x04home\x18\x01 \x01(\tR\x04home\"\xd8\x06\n" +
-	"\vPageRequest\x12\x12\n" +
-	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x18\n" +
-	"\aforward\x18\x02 \x01(\bR\aforward\x12(\n" +
-	"\x05after\x18\x03 \x03(\v2\x12.parley.log.v1.PosR\x05after\x12*\n" +
-	"\x06before\x18\x04 \x01(\v2\x12.parley.log.v1.PosR\x06before\x12\x1b\n" +
-	"\tbefore_ts\x18\x05 \x01(\x03R\bbeforeTs\x12\x19\n" +
-	"\bbefore_n\x18\x06 \x01(\rR\abeforeN\x12#\n" +
-	"\rbefore_origin\x18\a \x01(\tR\fbeforeOrigin\x12&\n" +
-	"\x04upto\x18\b \x03(\v2\x12.parley.log.v1.PosR\x04upto\x12\x18\n" +
-	"\abounded\x18\t \x01(\bR\abounded\x12\x14\n" +
-	"\x05limit\x18\n" +
-	" \x01(\rR\x05limit\x12\x14\n" +
-	"\x05bytes\x18\v \x01(\rR\x05bytes\x12#\n" +
-	"\rasked_regions\x18\f \x03(\tR\faskedRegions\x12\x1d\n" +
-	"\n" +
-	"local_only\x18\r \x01(\bR\tlocalOnly\x12$\n" +
-	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
-	"\n" +
-	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12$\n" +
-	"\rcount_replies\x18\xfe\x02 \x01(\bR\fcountReplies\x12/\n" +
-	"\bmessages\x18\xbe\x06 \x03(\v2\x12.parley.log.v1.PosR\bmessages\x12\x15\n" +
-	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
-	"\x06region\x18\xe9\a \x01(\tR\x06region\x12&\n" +
-	"\x0eallows_trimmed\x18\xf4\x1c \x01(\bR\rallowsTrimmed\x12+\n" +
-	"\x06wanted\x18\xf5\x1c \x03(\v2\x12.parley.log.v1.PosR\x06wanted\x12\x17\n" +
-	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x126\n" +
-	"\freactions_to\x18\xd9\x1d \x01(\v2\x12.parley.log.v1.PosR\vreactionsTo\x12\x1e\n" +
-	"\apurpose\x18\xa0\x1f \x01(\rH\x00R\apurpose\x88\x01\x01\x12\x17\n" +
-	"\x06reader\x18\xb0\" \x01(\tR\x06readerB\n" +
-	"\n" +
-	"\b_purpose\"\xd4\x04\n" +
-	"\tPageReply\x12,\n" +
-	"\x06events\x18\x01 \x03(\v2\x14.parley.log.v1.EventR\x06events\x12\x12\n" +
-	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1b\n" +
-	"\tbefore_ts\x18\x03 \x01(\x03R\bbeforeTs\x12\x19\n" +
-	"\bbefore_n\x18\x04 \x01(\rR\abeforeN\x12#\n" +
-	"\rbefore_origin\x18\x05 \x01(\tR\fbeforeOrigin\x12$\n" +
-	"\rthread_origin\x18\xfc\x02 \x01(\tR\fthreadOrigin\x12\x1e\n" +
-	"\n" +
-	"thread_seq\x18\xfd\x02 \x01(\x04R\tthreadSeq\x12\x19\n" +
-	"\areplies\x18\xfe\x02 \x03(\rR\areplies\x124\n" +
-	"\athreads\x18\xa4\r \x03(\v2\x19.parley.log.v1.ThreadViewR\athreads\x12\x17\n" +
-	"\x06select\x18\xd8\x1d \x01(\rR\x06select\x121\n" +
-	"\achanges\x18\xd9\x1d \x03(\v2\x16.parley.log.v1.ChangesR\achanges\x12\x16\n" +
-	"\x06is_cut\x18\xa0\x1f \x01(\bR\x05isCut\x12'\n" +
-	"\x0fis_from_replica\x18\xa1\x1f \x01(\bR\risFromReplica\x12%\n" +
-	"\vawaits_dump\x18\xa2\x1f \x01(\bH\x00R\n" +
-	"awaitsDump\x88\x01\x01\x12+\n" +
-	"\x11has_whole_history\x18\xf8# \x01(\bR\x0fhasWholeHistory\x12 \n" +
-	"\vwork_micros\x18\xa3\x1f \x01(\x03R\n" +
-	"workMicrosB\x0e\n" +
-	"\f_awaits_dump\"V\n" +
+	"\ris_first_link\x18\x03 \x01(\bR\visFirstLink\"V\n" +
 	"\x10IntroduceRequest\x12\x12\n" +
 	"\x04conv\x18\x01 \x01(\fR\x04conv\x12\x15\n" +
 	"\x05zones\x18\xe8\a \x03(\tR\x05zones\x12\x17\n" +
-	"\x06region\x18\xe9\a \x01(\tR\x06region\"A\n" +
-	"\fEraseRequest\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\x12\x1d\n" +
-	"\n" +
-	"only_count\x18\x02 \x01(\bR\tonlyCount\"$\n" +
-	"\n" +
-	"EraseReply\x12\x16\n" +
-	"\x06events\x18\x01 \x01(\x04R\x06events\"(\n" +
-	"\x12RoomSignersRequest\x12\x12\n" +
-	"\x04user\x18\x01 \x01(\tR\x04user\"F\n" +
-	"\x10RoomSignersReply\x12\x1a\n" +
-	"\bcreators\x18\x01 \x03(\tR\bcreators\x12\x16\n" +
-	"\x06others\x18\x02 \x03(\tR\x06others\"u\n" +
-	"\x0eArrivedRequest\x124\n" +
-	"\tuser_home\x18\x01 \x01(\v2\x17.parley.log.v1.UserHomeR\buserHome\x12\x14\n" +
-	"\x05convs\x18\x02 \x03(\fR\x05convs\x12\x17\n" +
-	"\x06region\x18\xcc! \x01(\tR\x06region\"\xd2\x01\n" +
-	"\fArrivedReply\x12!\n" +
-	"\fhome_applied\x18\x01 \x01(\bR\vhomeApplied\x12 \n" +
-	"\vbackfilling\x18\x02 \x01(\rR\vbackfilling\x12@\n" +
-	"\bcomplete\x18\x03 \x03(\v2$.parley.link.v1.CompleteConversationR\bcomplete\x12\x1e\n" +
-	"\n" +
-	"fills_gaps\x18\xcc! \x01(\bR\tfillsGaps\x12\x1b\n" +
-	"\bobstacle\x18\xcd! \x01(\tR\bobstacle\"T\n" +
-	"\x14CompleteConversation\x12\x12\n" +
-	"\x04conv\x18\x01 \x01(\fR\x04conv\x12(\n" +
-	"\x05heads\x18\x02 \x03(\v2\x12.parley.log.v1.PosR\x05heads\"\xcf\x01\n" +
+	"\x06region\x18\xe9\a \x01(\tR\x06region\"\xcf\x01\n" +
 	"\rRelayedFrames\x12;\n" +
 	"\ventry_point\x18\x01 \x01(\v2\x1a.parley.link.v1.EntryPointR\n" +
 	"entryPoint\x12\x16\n" +
@@ -2697,35 +1462,16 @@ const file_region_link_linkpb_link_proto_rawDesc = "" +
 	"\x04node\x18\x02 \x01(\tR\x04node\x12\x19\n" +
 	"\anearest\x18\xe8\x02 \x01(\tR\anearest\x120\n" +
 	"\x13returns_checkpoints\x18\xe6\x06 \x01(\bR\x12returnsCheckpoints\x12\x1a\n" +
-	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\x8d\x0e\n" +
+	"\bnext_hop\x18\xa0\x1f \x01(\tR\anextHop2\xcc\x04\n" +
 	"\x06Region\x12;\n" +
 	"\x04Read\x12\x1b.parley.link.v1.ReadRequest\x1a\x14.parley.link.v1.Rows0\x01\x12G\n" +
 	"\aReached\x12\x1e.parley.link.v1.ReachedRequest\x1a\x1c.parley.link.v1.ReachedReply\x12K\n" +
 	"\aCompare\x12\x1e.parley.link.v1.CompareRequest\x1a\x1e.parley.link.v1.ReconcileBatch0\x01\x12A\n" +
-	"\x05Greet\x12\x1c.parley.link.v1.GreetRequest\x1a\x1a.parley.link.v1.GreetReply\x12>\n" +
-	"\x04Home\x12\x1b.parley.link.v1.HomeRequest\x1a\x19.parley.link.v1.HomeReply\x12E\n" +
-	"\fFindBindings\x12\x1c.parley.log.v1.BindingsQuery\x1a\x17.parley.log.v1.Bindings\x12D\n" +
+	"\x05Greet\x12\x1c.parley.link.v1.GreetRequest\x1a\x1a.parley.link.v1.GreetReply\x12H\n" +
 	"\n" +
-	"ServeLogin\x12\x1b.parley.log.v1.LoginRequest\x1a\x19.parley.log.v1.LoginReply\x12H\n" +
-	"\n" +
-	"ListPeople\x12\x1d.parley.link.v1.PeopleRequest\x1a\x1b.parley.link.v1.PeopleReply\x12B\n" +
-	"\x06SignUp\x12\x1c.parley.log.v1.SignUpRequest\x1a\x1a.parley.log.v1.SignUpReply\x12>\n" +
-	"\x04Page\x12\x1b.parley.link.v1.PageRequest\x1a\x19.parley.link.v1.PageReply\x12R\n" +
-	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12G\n" +
-	"\aArrived\x12\x1e.parley.link.v1.ArrivedRequest\x1a\x1c.parley.link.v1.ArrivedReply\x12S\n" +
-	"\x0fConfirmReplicas\x12 .parley.query.v1.ReplicasRequest\x1a\x1e.parley.query.v1.ReplicasReply\x12A\n" +
-	"\x05Erase\x12\x1c.parley.link.v1.EraseRequest\x1a\x1a.parley.link.v1.EraseReply\x12S\n" +
-	"\vRoomSigners\x12\".parley.link.v1.RoomSignersRequest\x1a .parley.link.v1.RoomSignersReply\x12D\n" +
-	"\x06Invite\x12\x1d.parley.link.v1.InviteRequest\x1a\x1b.parley.link.v1.InviteReply\x12B\n" +
-	"\tListRooms\x12\x19.parley.log.v1.RoomsQuery\x1a\x1a.parley.log.v1.ListedRooms\x12E\n" +
-	"\n" +
-	"ChangeRoom\x12\x16.parley.log.v1.Command\x1a\x1f.parley.link.v1.ChangeRoomReply\x12F\n" +
-	"\aConfirm\x12\x1e.parley.link.v1.ConfirmRequest\x1a\x1b.parley.log.v1.LinkPosition\x12B\n" +
-	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12H\n" +
-	"\x06Remove\x12\x1f.parley.query.v1.RemovalRequest\x1a\x1d.parley.query.v1.RemovalReply\x12?\n" +
-	"\x05Adopt\x12\x19.parley.log.v1.Invitation\x1a\x1b.parley.link.v1.InviteReply\x12>\n" +
-	"\x06Search\x12\x1c.parley.query.v1.SearchQuery\x1a\x16.parley.query.v1.Found\x12T\n" +
-	"\x0eServeRecipient\x12!.parley.query.v1.RecipientRequest\x1a\x1f.parley.query.v1.RecipientReply\x12J\n" +
+	"ListPeople\x12\x1d.parley.link.v1.PeopleRequest\x1a\x1b.parley.link.v1.PeopleReply\x12R\n" +
+	"\tIntroduce\x12 .parley.link.v1.IntroduceRequest\x1a#.parley.log.v1.ConversationSnapshot\x12B\n" +
+	"\x05Heard\x12\x1c.parley.link.v1.HeardRequest\x1a\x1b.parley.log.v1.LinkPosition\x12J\n" +
 	"\x06Travel\x12\x1d.parley.link.v1.RelayedFrames\x1a\x1d.parley.link.v1.RelayedFrames(\x010\x01B2Z0github.com/parley-chat/parley/region/link/linkpbb\x06proto3"
 
 var (
@@ -2740,156 +1486,68 @@ func file_region_link_linkpb_link_proto_rawDescGZIP() []byte {
 	return file_region_link_linkpb_link_proto_rawDescData
 }
 
-var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_region_link_linkpb_link_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
 var file_region_link_linkpb_link_proto_goTypes = []any{
-	(*ConfirmRequest)(nil),             // 0: parley.link.v1.ConfirmRequest
-	(*HeardRequest)(nil),               // 1: parley.link.v1.HeardRequest
-	(*InviteRequest)(nil),              // 2: parley.link.v1.InviteRequest
-	(*InviteReply)(nil),                // 3: parley.link.v1.InviteReply
-	(*ChangeRoomReply)(nil),            // 4: parley.link.v1.ChangeRoomReply
-	(*ReadRequest)(nil),                // 5: parley.link.v1.ReadRequest
-	(*Rows)(nil),                       // 6: parley.link.v1.Rows
-	(*ClockSample)(nil),                // 7: parley.link.v1.ClockSample
-	(*ReachedRequest)(nil),             // 8: parley.link.v1.ReachedRequest
-	(*ReachedReply)(nil),               // 9: parley.link.v1.ReachedReply
-	(*CompareRequest)(nil),             // 10: parley.link.v1.CompareRequest
-	(*ReconcileBatch)(nil),             // 11: parley.link.v1.ReconcileBatch
-	(*GreetRequest)(nil),               // 12: parley.link.v1.GreetRequest
-	(*GreetReply)(nil),                 // 13: parley.link.v1.GreetReply
-	(*PacketLoss)(nil),                 // 14: parley.link.v1.PacketLoss
-	(*ReachableRegion)(nil),            // 15: parley.link.v1.ReachableRegion
-	(*PeopleRequest)(nil),              // 16: parley.link.v1.PeopleRequest
-	(*PeopleReply)(nil),                // 17: parley.link.v1.PeopleReply
-	(*HomeRequest)(nil),                // 18: parley.link.v1.HomeRequest
-	(*HomeReply)(nil),                  // 19: parley.link.v1.HomeReply
-	(*PageRequest)(nil),                // 20: parley.link.v1.PageRequest
-	(*PageReply)(nil),                  // 21: parley.link.v1.PageReply
-	(*IntroduceRequest)(nil),           // 22: parley.link.v1.IntroduceRequest
-	(*EraseRequest)(nil),               // 23: parley.link.v1.EraseRequest
-	(*EraseReply)(nil),                 // 24: parley.link.v1.EraseReply
-	(*RoomSignersRequest)(nil),         // 25: parley.link.v1.RoomSignersRequest
-	(*RoomSignersReply)(nil),           // 26: parley.link.v1.RoomSignersReply
-	(*ArrivedRequest)(nil),             // 27: parley.link.v1.ArrivedRequest
-	(*ArrivedReply)(nil),               // 28: parley.link.v1.ArrivedReply
-	(*CompleteConversation)(nil),       // 29: parley.link.v1.CompleteConversation
-	(*RelayedFrames)(nil),              // 30: parley.link.v1.RelayedFrames
-	(*EntryPoint)(nil),                 // 31: parley.link.v1.EntryPoint
-	(*logpb.InvitationChange)(nil),     // 32: parley.log.v1.InvitationChange
-	(*logpb.Invitation)(nil),           // 33: parley.log.v1.Invitation
-	(*codedpb.Detail)(nil),             // 34: parley.coded.v1.Detail
-	(*logpb.PositionCheck)(nil),        // 35: parley.log.v1.PositionCheck
-	(*logpb.ReplicationItem)(nil),      // 36: parley.log.v1.ReplicationItem
-	(*logpb.UserHome)(nil),             // 37: parley.log.v1.UserHome
-	(*logpb.Pos)(nil),                  // 38: parley.log.v1.Pos
-	(*logpb.Failover)(nil),             // 39: parley.log.v1.Failover
-	(*logpb.Login)(nil),                // 40: parley.log.v1.Login
-	(*logpb.Event)(nil),                // 41: parley.log.v1.Event
-	(*logpb.ThreadView)(nil),           // 42: parley.log.v1.ThreadView
-	(*logpb.Changes)(nil),              // 43: parley.log.v1.Changes
-	(*logpb.BindingsQuery)(nil),        // 44: parley.log.v1.BindingsQuery
-	(*logpb.LoginRequest)(nil),         // 45: parley.log.v1.LoginRequest
-	(*logpb.SignUpRequest)(nil),        // 46: parley.log.v1.SignUpRequest
-	(*querypb.ReplicasRequest)(nil),    // 47: parley.query.v1.ReplicasRequest
-	(*logpb.RoomsQuery)(nil),           // 48: parley.log.v1.RoomsQuery
-	(*logpb.Command)(nil),              // 49: parley.log.v1.Command
-	(*querypb.RemovalRequest)(nil),     // 50: parley.query.v1.RemovalRequest
-	(*querypb.SearchQuery)(nil),        // 51: parley.query.v1.SearchQuery
-	(*querypb.RecipientRequest)(nil),   // 52: parley.query.v1.RecipientRequest
-	(*logpb.Bindings)(nil),             // 53: parley.log.v1.Bindings
-	(*logpb.LoginReply)(nil),           // 54: parley.log.v1.LoginReply
-	(*logpb.SignUpReply)(nil),          // 55: parley.log.v1.SignUpReply
-	(*logpb.ConversationSnapshot)(nil), // 56: parley.log.v1.ConversationSnapshot
-	(*querypb.ReplicasReply)(nil),      // 57: parley.query.v1.ReplicasReply
-	(*logpb.ListedRooms)(nil),          // 58: parley.log.v1.ListedRooms
-	(*logpb.LinkPosition)(nil),         // 59: parley.log.v1.LinkPosition
-	(*querypb.RemovalReply)(nil),       // 60: parley.query.v1.RemovalReply
-	(*querypb.Found)(nil),              // 61: parley.query.v1.Found
-	(*querypb.RecipientReply)(nil),     // 62: parley.query.v1.RecipientReply
+	(*HeardRequest)(nil),               // 0: parley.link.v1.HeardRequest
+	(*ReadRequest)(nil),                // 1: parley.link.v1.ReadRequest
+	(*Rows)(nil),                       // 2: parley.link.v1.Rows
+	(*ClockSample)(nil),                // 3: parley.link.v1.ClockSample
+	(*ReachedRequest)(nil),             // 4: parley.link.v1.ReachedRequest
+	(*ReachedReply)(nil),               // 5: parley.link.v1.ReachedReply
+	(*CompareRequest)(nil),             // 6: parley.link.v1.CompareRequest
+	(*ReconcileBatch)(nil),             // 7: parley.link.v1.ReconcileBatch
+	(*GreetRequest)(nil),               // 8: parley.link.v1.GreetRequest
+	(*GreetReply)(nil),                 // 9: parley.link.v1.GreetReply
+	(*PacketLoss)(nil),                 // 10: parley.link.v1.PacketLoss
+	(*ReachableRegion)(nil),            // 11: parley.link.v1.ReachableRegion
+	(*PeopleRequest)(nil),              // 12: parley.link.v1.PeopleRequest
+	(*PeopleReply)(nil),                // 13: parley.link.v1.PeopleReply
+	(*IntroduceRequest)(nil),           // 14: parley.link.v1.IntroduceRequest
+	(*RelayedFrames)(nil),              // 15: parley.link.v1.RelayedFrames
+	(*EntryPoint)(nil),                 // 16: parley.link.v1.EntryPoint
+	(*logpb.PositionCheck)(nil),        // 17: parley.log.v1.PositionCheck
+	(*logpb.ReplicationItem)(nil),      // 18: parley.log.v1.ReplicationItem
+	(*logpb.UserHome)(nil),             // 19: parley.log.v1.UserHome
+	(*logpb.Pos)(nil),                  // 20: parley.log.v1.Pos
+	(*logpb.Failover)(nil),             // 21: parley.log.v1.Failover
+	(*logpb.Login)(nil),                // 22: parley.log.v1.Login
+	(*logpb.ConversationSnapshot)(nil), // 23: parley.log.v1.ConversationSnapshot
+	(*logpb.LinkPosition)(nil),         // 24: parley.log.v1.LinkPosition
 }
 var file_region_link_linkpb_link_proto_depIdxs = []int32{
-	32, // 0: parley.link.v1.InviteRequest.change:type_name -> parley.log.v1.InvitationChange
-	33, // 1: parley.link.v1.InviteReply.invitations:type_name -> parley.log.v1.Invitation
-	34, // 2: parley.link.v1.InviteReply.detail:type_name -> parley.coded.v1.Detail
-	34, // 3: parley.link.v1.ChangeRoomReply.detail:type_name -> parley.coded.v1.Detail
-	35, // 4: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
-	36, // 5: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
-	7,  // 6: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
-	37, // 7: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
-	36, // 8: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
-	38, // 9: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
-	7,  // 10: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
-	39, // 11: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
-	15, // 12: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
-	14, // 13: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
-	40, // 14: parley.link.v1.PeopleReply.people:type_name -> parley.log.v1.Login
-	38, // 15: parley.link.v1.PageRequest.after:type_name -> parley.log.v1.Pos
-	38, // 16: parley.link.v1.PageRequest.before:type_name -> parley.log.v1.Pos
-	38, // 17: parley.link.v1.PageRequest.upto:type_name -> parley.log.v1.Pos
-	38, // 18: parley.link.v1.PageRequest.messages:type_name -> parley.log.v1.Pos
-	38, // 19: parley.link.v1.PageRequest.wanted:type_name -> parley.log.v1.Pos
-	38, // 20: parley.link.v1.PageRequest.reactions_to:type_name -> parley.log.v1.Pos
-	41, // 21: parley.link.v1.PageReply.events:type_name -> parley.log.v1.Event
-	42, // 22: parley.link.v1.PageReply.threads:type_name -> parley.log.v1.ThreadView
-	43, // 23: parley.link.v1.PageReply.changes:type_name -> parley.log.v1.Changes
-	37, // 24: parley.link.v1.ArrivedRequest.user_home:type_name -> parley.log.v1.UserHome
-	29, // 25: parley.link.v1.ArrivedReply.complete:type_name -> parley.link.v1.CompleteConversation
-	38, // 26: parley.link.v1.CompleteConversation.heads:type_name -> parley.log.v1.Pos
-	31, // 27: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
-	5,  // 28: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
-	8,  // 29: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
-	10, // 30: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
-	12, // 31: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
-	18, // 32: parley.link.v1.Region.Home:input_type -> parley.link.v1.HomeRequest
-	44, // 33: parley.link.v1.Region.FindBindings:input_type -> parley.log.v1.BindingsQuery
-	45, // 34: parley.link.v1.Region.ServeLogin:input_type -> parley.log.v1.LoginRequest
-	16, // 35: parley.link.v1.Region.ListPeople:input_type -> parley.link.v1.PeopleRequest
-	46, // 36: parley.link.v1.Region.SignUp:input_type -> parley.log.v1.SignUpRequest
-	20, // 37: parley.link.v1.Region.Page:input_type -> parley.link.v1.PageRequest
-	22, // 38: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
-	27, // 39: parley.link.v1.Region.Arrived:input_type -> parley.link.v1.ArrivedRequest
-	47, // 40: parley.link.v1.Region.ConfirmReplicas:input_type -> parley.query.v1.ReplicasRequest
-	23, // 41: parley.link.v1.Region.Erase:input_type -> parley.link.v1.EraseRequest
-	25, // 42: parley.link.v1.Region.RoomSigners:input_type -> parley.link.v1.RoomSignersRequest
-	2,  // 43: parley.link.v1.Region.Invite:input_type -> parley.link.v1.InviteRequest
-	48, // 44: parley.link.v1.Region.ListRooms:input_type -> parley.log.v1.RoomsQuery
-	49, // 45: parley.link.v1.Region.ChangeRoom:input_type -> parley.log.v1.Command
-	0,  // 46: parley.link.v1.Region.Confirm:input_type -> parley.link.v1.ConfirmRequest
-	1,  // 47: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
-	50, // 48: parley.link.v1.Region.Remove:input_type -> parley.query.v1.RemovalRequest
-	33, // 49: parley.link.v1.Region.Adopt:input_type -> parley.log.v1.Invitation
-	51, // 50: parley.link.v1.Region.Search:input_type -> parley.query.v1.SearchQuery
-	52, // 51: parley.link.v1.Region.ServeRecipient:input_type -> parley.query.v1.RecipientRequest
-	30, // 52: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
-	6,  // 53: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
-	9,  // 54: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
-	11, // 55: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
-	13, // 56: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
-	19, // 57: parley.link.v1.Region.Home:output_type -> parley.link.v1.HomeReply
-	53, // 58: parley.link.v1.Region.FindBindings:output_type -> parley.log.v1.Bindings
-	54, // 59: parley.link.v1.Region.ServeLogin:output_type -> parley.log.v1.LoginReply
-	17, // 60: parley.link.v1.Region.ListPeople:output_type -> parley.link.v1.PeopleReply
-	55, // 61: parley.link.v1.Region.SignUp:output_type -> parley.log.v1.SignUpReply
-	21, // 62: parley.link.v1.Region.Page:output_type -> parley.link.v1.PageReply
-	56, // 63: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
-	28, // 64: parley.link.v1.Region.Arrived:output_type -> parley.link.v1.ArrivedReply
-	57, // 65: parley.link.v1.Region.ConfirmReplicas:output_type -> parley.query.v1.ReplicasReply
-	24, // 66: parley.link.v1.Region.Erase:output_type -> parley.link.v1.EraseReply
-	26, // 67: parley.link.v1.Region.RoomSigners:output_type -> parley.link.v1.RoomSignersReply
-	3,  // 68: parley.link.v1.Region.Invite:output_type -> parley.link.v1.InviteReply
-	58, // 69: parley.link.v1.Region.ListRooms:output_type -> parley.log.v1.ListedRooms
-	4,  // 70: parley.link.v1.Region.ChangeRoom:output_type -> parley.link.v1.ChangeRoomReply
-	59, // 71: parley.link.v1.Region.Confirm:output_type -> parley.log.v1.LinkPosition
-	59, // 72: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
-	60, // 73: parley.link.v1.Region.Remove:output_type -> parley.query.v1.RemovalReply
-	3,  // 74: parley.link.v1.Region.Adopt:output_type -> parley.link.v1.InviteReply
-	61, // 75: parley.link.v1.Region.Search:output_type -> parley.query.v1.Found
-	62, // 76: parley.link.v1.Region.ServeRecipient:output_type -> parley.query.v1.RecipientReply
-	30, // 77: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
-	53, // [53:78] is the sub-list for method output_type
-	28, // [28:53] is the sub-list for method input_type
-	28, // [28:28] is the sub-list for extension type_name
-	28, // [28:28] is the sub-list for extension extendee
-	0,  // [0:28] is the sub-list for field type_name
+	17, // 0: parley.link.v1.ReadRequest.read:type_name -> parley.log.v1.PositionCheck
+	18, // 1: parley.link.v1.Rows.items:type_name -> parley.log.v1.ReplicationItem
+	3,  // 2: parley.link.v1.Rows.clock:type_name -> parley.link.v1.ClockSample
+	19, // 3: parley.link.v1.Rows.homes:type_name -> parley.log.v1.UserHome
+	18, // 4: parley.link.v1.ReconcileBatch.items:type_name -> parley.log.v1.ReplicationItem
+	20, // 5: parley.link.v1.ReconcileBatch.positions:type_name -> parley.log.v1.Pos
+	3,  // 6: parley.link.v1.GreetReply.clock:type_name -> parley.link.v1.ClockSample
+	21, // 7: parley.link.v1.GreetReply.failovers:type_name -> parley.log.v1.Failover
+	11, // 8: parley.link.v1.GreetReply.reachable:type_name -> parley.link.v1.ReachableRegion
+	10, // 9: parley.link.v1.GreetReply.loss:type_name -> parley.link.v1.PacketLoss
+	22, // 10: parley.link.v1.PeopleReply.people:type_name -> parley.log.v1.Login
+	16, // 11: parley.link.v1.RelayedFrames.entry_point:type_name -> parley.link.v1.EntryPoint
+	1,  // 12: parley.link.v1.Region.Read:input_type -> parley.link.v1.ReadRequest
+	4,  // 13: parley.link.v1.Region.Reached:input_type -> parley.link.v1.ReachedRequest
+	6,  // 14: parley.link.v1.Region.Compare:input_type -> parley.link.v1.CompareRequest
+	8,  // 15: parley.link.v1.Region.Greet:input_type -> parley.link.v1.GreetRequest
+	12, // 16: parley.link.v1.Region.ListPeople:input_type -> parley.link.v1.PeopleRequest
+	14, // 17: parley.link.v1.Region.Introduce:input_type -> parley.link.v1.IntroduceRequest
+	0,  // 18: parley.link.v1.Region.Heard:input_type -> parley.link.v1.HeardRequest
+	15, // 19: parley.link.v1.Region.Travel:input_type -> parley.link.v1.RelayedFrames
+	2,  // 20: parley.link.v1.Region.Read:output_type -> parley.link.v1.Rows
+	5,  // 21: parley.link.v1.Region.Reached:output_type -> parley.link.v1.ReachedReply
+	7,  // 22: parley.link.v1.Region.Compare:output_type -> parley.link.v1.ReconcileBatch
+	9,  // 23: parley.link.v1.Region.Greet:output_type -> parley.link.v1.GreetReply
+	13, // 24: parley.link.v1.Region.ListPeople:output_type -> parley.link.v1.PeopleReply
+	23, // 25: parley.link.v1.Region.Introduce:output_type -> parley.log.v1.ConversationSnapshot
+	24, // 26: parley.link.v1.Region.Heard:output_type -> parley.log.v1.LinkPosition
+	15, // 27: parley.link.v1.Region.Travel:output_type -> parley.link.v1.RelayedFrames
+	20, // [20:28] is the sub-list for method output_type
+	12, // [12:20] is the sub-list for method input_type
+	12, // [12:12] is the sub-list for extension type_name
+	12, // [12:12] is the sub-list for extension extendee
+	0,  // [0:12] is the sub-list for field type_name
 }
 
 func init() { file_region_link_linkpb_link_proto_init() }
@@ -2897,18 +1555,16 @@ func file_region_link_linkpb_link_proto_init() {
 	if File_region_link_linkpb_link_proto != nil {
 		return
 	}
-	file_region_link_linkpb_link_proto_msgTypes[10].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[12].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[13].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[20].OneofWrappers = []any{}
-	file_region_link_linkpb_link_proto_msgTypes[21].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[6].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[8].OneofWrappers = []any{}
+	file_region_link_linkpb_link_proto_msgTypes[9].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_region_link_linkpb_link_proto_rawDesc), len(file_region_link_linkpb_link_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   32,
+			NumMessages:   17,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

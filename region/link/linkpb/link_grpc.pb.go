@@ -4,14 +4,14 @@
 // - protoc             v3.21.12
 // source: region/link/linkpb/link.proto
 
-// The requests between regions. Changes only add fields.
+// Replication between regions. Changes only add fields. The other calls that have the name of the service Region are
+// declared with package regioncall.
 
 package linkpb
 
 import (
 	context "context"
 	logpb "github.com/parley-chat/parley/region/commitlog/logpb"
-	querypb "github.com/parley-chat/parley/region/querypb"
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -23,31 +23,14 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Region_Read_FullMethodName            = "/parley.link.v1.Region/Read"
-	Region_Reached_FullMethodName         = "/parley.link.v1.Region/Reached"
-	Region_Compare_FullMethodName         = "/parley.link.v1.Region/Compare"
-	Region_Greet_FullMethodName           = "/parley.link.v1.Region/Greet"
-	Region_Home_FullMethodName            = "/parley.link.v1.Region/Home"
-	Region_FindBindings_FullMethodName    = "/parley.link.v1.Region/FindBindings"
-	Region_ServeLogin_FullMethodName      = "/parley.link.v1.Region/ServeLogin"
-	Region_ListPeople_FullMethodName      = "/parley.link.v1.Region/ListPeople"
-	Region_SignUp_FullMethodName          = "/parley.link.v1.Region/SignUp"
-	Region_Page_FullMethodName            = "/parley.link.v1.Region/Page"
-	Region_Introduce_FullMethodName       = "/parley.link.v1.Region/Introduce"
-	Region_Arrived_FullMethodName         = "/parley.link.v1.Region/Arrived"
-	Region_ConfirmReplicas_FullMethodName = "/parley.link.v1.Region/ConfirmReplicas"
-	Region_Erase_FullMethodName           = "/parley.link.v1.Region/Erase"
-	Region_RoomSigners_FullMethodName     = "/parley.link.v1.Region/RoomSigners"
-	Region_Invite_FullMethodName          = "/parley.link.v1.Region/Invite"
-	Region_ListRooms_FullMethodName       = "/parley.link.v1.Region/ListRooms"
-	Region_ChangeRoom_FullMethodName      = "/parley.link.v1.Region/ChangeRoom"
-	Region_Confirm_FullMethodName         = "/parley.link.v1.Region/Confirm"
-	Region_Heard_FullMethodName           = "/parley.link.v1.Region/Heard"
-	Region_Remove_FullMethodName          = "/parley.link.v1.Region/Remove"
-	Region_Adopt_FullMethodName           = "/parley.link.v1.Region/Adopt"
-	Region_Search_FullMethodName          = "/parley.link.v1.Region/Search"
-	Region_ServeRecipient_FullMethodName  = "/parley.link.v1.Region/ServeRecipient"
-	Region_Travel_FullMethodName          = "/parley.link.v1.Region/Travel"
+	Region_Read_FullMethodName       = "/parley.link.v1.Region/Read"
+	Region_Reached_FullMethodName    = "/parley.link.v1.Region/Reached"
+	Region_Compare_FullMethodName    = "/parley.link.v1.Region/Compare"
+	Region_Greet_FullMethodName      = "/parley.link.v1.Region/Greet"
+	Region_ListPeople_FullMethodName = "/parley.link.v1.Region/ListPeople"
+	Region_Introduce_FullMethodName  = "/parley.link.v1.Region/Introduce"
+	Region_Heard_FullMethodName      = "/parley.link.v1.Region/Heard"
+	Region_Travel_FullMethodName     = "/parley.link.v1.Region/Travel"
 )
 
 // RegionClient is the client API for Region service.
@@ -63,47 +46,12 @@ type RegionClient interface {
 	Compare(ctx context.Context, in *CompareRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[ReconcileBatch], error)
 	// Greet returns the name of the region and of the node, and the URL for clients.
 	Greet(ctx context.Context, in *GreetRequest, opts ...grpc.CallOption) (*GreetReply, error)
-	// Home returns the home region of a user.
-	Home(ctx context.Context, in *HomeRequest, opts ...grpc.CallOption) (*HomeReply, error)
-	// FindBindings returns the bindings of a person and of the accounts with their name.
-	FindBindings(ctx context.Context, in *logpb.BindingsQuery, opts ...grpc.CallOption) (*logpb.Bindings, error)
-	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
-	ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error)
 	// ListPeople returns a page of the region's people, before the caller first reads its log.
 	ListPeople(ctx context.Context, in *PeopleRequest, opts ...grpc.CallOption) (*PeopleReply, error)
-	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
-	SignUp(ctx context.Context, in *logpb.SignUpRequest, opts ...grpc.CallOption) (*logpb.SignUpReply, error)
-	// Page reads events of a conversation.
-	Page(ctx context.Context, in *PageRequest, opts ...grpc.CallOption) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
 	Introduce(ctx context.Context, in *IntroduceRequest, opts ...grpc.CallOption) (*logpb.ConversationSnapshot, error)
-	// Arrived returns how far the region has applied a user's move, and which of their conversations are complete there.
-	Arrived(ctx context.Context, in *ArrivedRequest, opts ...grpc.CallOption) (*ArrivedReply, error)
-	// ConfirmReplicas returns which of some conversations the caller can drop, because this region has all of them.
-	ConfirmReplicas(ctx context.Context, in *querypb.ReplicasRequest, opts ...grpc.CallOption) (*querypb.ReplicasReply, error)
-	// Erase deletes what the region has of a user's content.
-	Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error)
-	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
-	RoomSigners(ctx context.Context, in *RoomSignersRequest, opts ...grpc.CallOption) (*RoomSignersReply, error)
-	// Invite changes an invitation that the region has made, or returns those to a room.
-	Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error)
-	// ListRooms returns a page of the region's rooms.
-	ListRooms(ctx context.Context, in *logpb.RoomsQuery, opts ...grpc.CallOption) (*logpb.ListedRooms, error)
-	// ChangeRoom runs administer_room or join_default_room, and no other command.
-	ChangeRoom(ctx context.Context, in *logpb.Command, opts ...grpc.CallOption) (*ChangeRoomReply, error)
-	// Confirm returns the origin and the last row of a shard's log, once that has replicated a row of the caller's log.
-	// Until then the answer is empty.
-	Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error)
-	// Remove does this region's part in a step of the removal of a region.
-	Remove(ctx context.Context, in *querypb.RemovalRequest, opts ...grpc.CallOption) (*querypb.RemovalReply, error)
-	// Adopt takes over an invitation whose creator has moved here.
-	Adopt(ctx context.Context, in *logpb.Invitation, opts ...grpc.CallOption) (*InviteReply, error)
-	// Search finds messages in conversations that the query names.
-	Search(ctx context.Context, in *querypb.SearchQuery, opts ...grpc.CallOption) (*querypb.Found, error)
-	// ServeRecipient handles a request from a digest's link or a service worker, for a user whom the region serves.
-	ServeRecipient(ctx context.Context, in *querypb.RecipientRequest, opts ...grpc.CallOption) (*querypb.RecipientReply, error)
 	// Travel relays the frames of a roaming client to its home region.
 	Travel(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RelayedFrames, RelayedFrames], error)
 }
@@ -174,60 +122,10 @@ func (c *regionClient) Greet(ctx context.Context, in *GreetRequest, opts ...grpc
 	return out, nil
 }
 
-func (c *regionClient) Home(ctx context.Context, in *HomeRequest, opts ...grpc.CallOption) (*HomeReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(HomeReply)
-	err := c.cc.Invoke(ctx, Region_Home_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) FindBindings(ctx context.Context, in *logpb.BindingsQuery, opts ...grpc.CallOption) (*logpb.Bindings, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(logpb.Bindings)
-	err := c.cc.Invoke(ctx, Region_FindBindings_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) ServeLogin(ctx context.Context, in *logpb.LoginRequest, opts ...grpc.CallOption) (*logpb.LoginReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(logpb.LoginReply)
-	err := c.cc.Invoke(ctx, Region_ServeLogin_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *regionClient) ListPeople(ctx context.Context, in *PeopleRequest, opts ...grpc.CallOption) (*PeopleReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(PeopleReply)
 	err := c.cc.Invoke(ctx, Region_ListPeople_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) SignUp(ctx context.Context, in *logpb.SignUpRequest, opts ...grpc.CallOption) (*logpb.SignUpReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(logpb.SignUpReply)
-	err := c.cc.Invoke(ctx, Region_SignUp_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Page(ctx context.Context, in *PageRequest, opts ...grpc.CallOption) (*PageReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(PageReply)
-	err := c.cc.Invoke(ctx, Region_Page_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -244,130 +142,10 @@ func (c *regionClient) Introduce(ctx context.Context, in *IntroduceRequest, opts
 	return out, nil
 }
 
-func (c *regionClient) Arrived(ctx context.Context, in *ArrivedRequest, opts ...grpc.CallOption) (*ArrivedReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ArrivedReply)
-	err := c.cc.Invoke(ctx, Region_Arrived_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) ConfirmReplicas(ctx context.Context, in *querypb.ReplicasRequest, opts ...grpc.CallOption) (*querypb.ReplicasReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(querypb.ReplicasReply)
-	err := c.cc.Invoke(ctx, Region_ConfirmReplicas_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Erase(ctx context.Context, in *EraseRequest, opts ...grpc.CallOption) (*EraseReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(EraseReply)
-	err := c.cc.Invoke(ctx, Region_Erase_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) RoomSigners(ctx context.Context, in *RoomSignersRequest, opts ...grpc.CallOption) (*RoomSignersReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(RoomSignersReply)
-	err := c.cc.Invoke(ctx, Region_RoomSigners_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Invite(ctx context.Context, in *InviteRequest, opts ...grpc.CallOption) (*InviteReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(InviteReply)
-	err := c.cc.Invoke(ctx, Region_Invite_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) ListRooms(ctx context.Context, in *logpb.RoomsQuery, opts ...grpc.CallOption) (*logpb.ListedRooms, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(logpb.ListedRooms)
-	err := c.cc.Invoke(ctx, Region_ListRooms_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) ChangeRoom(ctx context.Context, in *logpb.Command, opts ...grpc.CallOption) (*ChangeRoomReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(ChangeRoomReply)
-	err := c.cc.Invoke(ctx, Region_ChangeRoom_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Confirm(ctx context.Context, in *ConfirmRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(logpb.LinkPosition)
-	err := c.cc.Invoke(ctx, Region_Confirm_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 func (c *regionClient) Heard(ctx context.Context, in *HeardRequest, opts ...grpc.CallOption) (*logpb.LinkPosition, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(logpb.LinkPosition)
 	err := c.cc.Invoke(ctx, Region_Heard_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Remove(ctx context.Context, in *querypb.RemovalRequest, opts ...grpc.CallOption) (*querypb.RemovalReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(querypb.RemovalReply)
-	err := c.cc.Invoke(ctx, Region_Remove_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Adopt(ctx context.Context, in *logpb.Invitation, opts ...grpc.CallOption) (*InviteReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(InviteReply)
-	err := c.cc.Invoke(ctx, Region_Adopt_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) Search(ctx context.Context, in *querypb.SearchQuery, opts ...grpc.CallOption) (*querypb.Found, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(querypb.Found)
-	err := c.cc.Invoke(ctx, Region_Search_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *regionClient) ServeRecipient(ctx context.Context, in *querypb.RecipientRequest, opts ...grpc.CallOption) (*querypb.RecipientReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(querypb.RecipientReply)
-	err := c.cc.Invoke(ctx, Region_ServeRecipient_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -400,47 +178,12 @@ type RegionServer interface {
 	Compare(*CompareRequest, grpc.ServerStreamingServer[ReconcileBatch]) error
 	// Greet returns the name of the region and of the node, and the URL for clients.
 	Greet(context.Context, *GreetRequest) (*GreetReply, error)
-	// Home returns the home region of a user.
-	Home(context.Context, *HomeRequest) (*HomeReply, error)
-	// FindBindings returns the bindings of a person and of the accounts with their name.
-	FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error)
-	// ServeLogin reads or changes a built-in account, or takes a step of a registration.
-	ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error)
 	// ListPeople returns a page of the region's people, before the caller first reads its log.
 	ListPeople(context.Context, *PeopleRequest) (*PeopleReply, error)
-	// SignUp returns where a shard stands in the agreement on which regions a registration needs.
-	SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error)
-	// Page reads events of a conversation.
-	Page(context.Context, *PageRequest) (*PageReply, error)
 	// Introduce returns the snapshot of a conversation.
 	Introduce(context.Context, *IntroduceRequest) (*logpb.ConversationSnapshot, error)
-	// Arrived returns how far the region has applied a user's move, and which of their conversations are complete there.
-	Arrived(context.Context, *ArrivedRequest) (*ArrivedReply, error)
-	// ConfirmReplicas returns which of some conversations the caller can drop, because this region has all of them.
-	ConfirmReplicas(context.Context, *querypb.ReplicasRequest) (*querypb.ReplicasReply, error)
-	// Erase deletes what the region has of a user's content.
-	Erase(context.Context, *EraseRequest) (*EraseReply, error)
-	// RoomSigners returns the keys of a user's devices that have signed records in the region's encrypted rooms.
-	RoomSigners(context.Context, *RoomSignersRequest) (*RoomSignersReply, error)
-	// Invite changes an invitation that the region has made, or returns those to a room.
-	Invite(context.Context, *InviteRequest) (*InviteReply, error)
-	// ListRooms returns a page of the region's rooms.
-	ListRooms(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error)
-	// ChangeRoom runs administer_room or join_default_room, and no other command.
-	ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error)
-	// Confirm returns the origin and the last row of a shard's log, once that has replicated a row of the caller's log.
-	// Until then the answer is empty.
-	Confirm(context.Context, *ConfirmRequest) (*logpb.LinkPosition, error)
 	// Heard returns how far a shard has read the log of a third region, if that log does not answer here either.
 	Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error)
-	// Remove does this region's part in a step of the removal of a region.
-	Remove(context.Context, *querypb.RemovalRequest) (*querypb.RemovalReply, error)
-	// Adopt takes over an invitation whose creator has moved here.
-	Adopt(context.Context, *logpb.Invitation) (*InviteReply, error)
-	// Search finds messages in conversations that the query names.
-	Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error)
-	// ServeRecipient handles a request from a digest's link or a service worker, for a user whom the region serves.
-	ServeRecipient(context.Context, *querypb.RecipientRequest) (*querypb.RecipientReply, error)
 	// Travel relays the frames of a roaming client to its home region.
 	Travel(grpc.BidiStreamingServer[RelayedFrames, RelayedFrames]) error
 	mustEmbedUnimplementedRegionServer()
@@ -465,65 +208,14 @@ func (UnimplementedRegionServer) Compare(*CompareRequest, grpc.ServerStreamingSe
 func (UnimplementedRegionServer) Greet(context.Context, *GreetRequest) (*GreetReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Greet not implemented")
 }
-func (UnimplementedRegionServer) Home(context.Context, *HomeRequest) (*HomeReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Home not implemented")
-}
-func (UnimplementedRegionServer) FindBindings(context.Context, *logpb.BindingsQuery) (*logpb.Bindings, error) {
-	return nil, status.Error(codes.Unimplemented, "method FindBindings not implemented")
-}
-func (UnimplementedRegionServer) ServeLogin(context.Context, *logpb.LoginRequest) (*logpb.LoginReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method ServeLogin not implemented")
-}
 func (UnimplementedRegionServer) ListPeople(context.Context, *PeopleRequest) (*PeopleReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListPeople not implemented")
-}
-func (UnimplementedRegionServer) SignUp(context.Context, *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method SignUp not implemented")
-}
-func (UnimplementedRegionServer) Page(context.Context, *PageRequest) (*PageReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Page not implemented")
 }
 func (UnimplementedRegionServer) Introduce(context.Context, *IntroduceRequest) (*logpb.ConversationSnapshot, error) {
 	return nil, status.Error(codes.Unimplemented, "method Introduce not implemented")
 }
-func (UnimplementedRegionServer) Arrived(context.Context, *ArrivedRequest) (*ArrivedReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Arrived not implemented")
-}
-func (UnimplementedRegionServer) ConfirmReplicas(context.Context, *querypb.ReplicasRequest) (*querypb.ReplicasReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method ConfirmReplicas not implemented")
-}
-func (UnimplementedRegionServer) Erase(context.Context, *EraseRequest) (*EraseReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Erase not implemented")
-}
-func (UnimplementedRegionServer) RoomSigners(context.Context, *RoomSignersRequest) (*RoomSignersReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method RoomSigners not implemented")
-}
-func (UnimplementedRegionServer) Invite(context.Context, *InviteRequest) (*InviteReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Invite not implemented")
-}
-func (UnimplementedRegionServer) ListRooms(context.Context, *logpb.RoomsQuery) (*logpb.ListedRooms, error) {
-	return nil, status.Error(codes.Unimplemented, "method ListRooms not implemented")
-}
-func (UnimplementedRegionServer) ChangeRoom(context.Context, *logpb.Command) (*ChangeRoomReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method ChangeRoom not implemented")
-}
-func (UnimplementedRegionServer) Confirm(context.Context, *ConfirmRequest) (*logpb.LinkPosition, error) {
-	return nil, status.Error(codes.Unimplemented, "method Confirm not implemented")
-}
 func (UnimplementedRegionServer) Heard(context.Context, *HeardRequest) (*logpb.LinkPosition, error) {
 	return nil, status.Error(codes.Unimplemented, "method Heard not implemented")
-}
-func (UnimplementedRegionServer) Remove(context.Context, *querypb.RemovalRequest) (*querypb.RemovalReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Remove not implemented")
-}
-func (UnimplementedRegionServer) Adopt(context.Context, *logpb.Invitation) (*InviteReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Adopt not implemented")
-}
-func (UnimplementedRegionServer) Search(context.Context, *querypb.SearchQuery) (*querypb.Found, error) {
-	return nil, status.Error(codes.Unimplemented, "method Search not implemented")
-}
-func (UnimplementedRegionServer) ServeRecipient(context.Context, *querypb.RecipientRequest) (*querypb.RecipientReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method ServeRecipient not implemented")
 }
 func (UnimplementedRegionServer) Travel(grpc.BidiStreamingServer[RelayedFrames, RelayedFrames]) error {
 	return status.Error(codes.Unimplemented, "method Travel not implemented")
@@ -607,60 +299,6 @@ func _Region_Greet_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Region_Home_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(HomeRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Home(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Home_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Home(ctx, req.(*HomeRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_FindBindings_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.BindingsQuery)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).FindBindings(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_FindBindings_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).FindBindings(ctx, req.(*logpb.BindingsQuery))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_ServeLogin_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.LoginRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).ServeLogin(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_ServeLogin_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).ServeLogin(ctx, req.(*logpb.LoginRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _Region_ListPeople_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(PeopleRequest)
 	if err := dec(in); err != nil {
@@ -675,42 +313,6 @@ func _Region_ListPeople_Handler(srv interface{}, ctx context.Context, dec func(i
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).ListPeople(ctx, req.(*PeopleRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_SignUp_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.SignUpRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).SignUp(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_SignUp_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).SignUp(ctx, req.(*logpb.SignUpRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Page_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(PageRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Page(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Page_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Page(ctx, req.(*PageRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -733,150 +335,6 @@ func _Region_Introduce_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
-func _Region_Arrived_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ArrivedRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Arrived(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Arrived_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Arrived(ctx, req.(*ArrivedRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_ConfirmReplicas_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(querypb.ReplicasRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).ConfirmReplicas(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_ConfirmReplicas_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).ConfirmReplicas(ctx, req.(*querypb.ReplicasRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Erase_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(EraseRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Erase(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Erase_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Erase(ctx, req.(*EraseRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_RoomSigners_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(RoomSignersRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).RoomSigners(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_RoomSigners_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).RoomSigners(ctx, req.(*RoomSignersRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Invite_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(InviteRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Invite(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Invite_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Invite(ctx, req.(*InviteRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_ListRooms_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.RoomsQuery)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).ListRooms(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_ListRooms_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).ListRooms(ctx, req.(*logpb.RoomsQuery))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_ChangeRoom_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.Command)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).ChangeRoom(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_ChangeRoom_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).ChangeRoom(ctx, req.(*logpb.Command))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Confirm_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(ConfirmRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Confirm(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Confirm_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Confirm(ctx, req.(*ConfirmRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _Region_Heard_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(HeardRequest)
 	if err := dec(in); err != nil {
@@ -891,78 +349,6 @@ func _Region_Heard_Handler(srv interface{}, ctx context.Context, dec func(interf
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(RegionServer).Heard(ctx, req.(*HeardRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Remove_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(querypb.RemovalRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Remove(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Remove_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Remove(ctx, req.(*querypb.RemovalRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Adopt_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(logpb.Invitation)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Adopt(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Adopt_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Adopt(ctx, req.(*logpb.Invitation))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_Search_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(querypb.SearchQuery)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).Search(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_Search_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).Search(ctx, req.(*querypb.SearchQuery))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Region_ServeRecipient_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(querypb.RecipientRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(RegionServer).ServeRecipient(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Region_ServeRecipient_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(RegionServer).ServeRecipient(ctx, req.(*querypb.RecipientRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -990,84 +376,16 @@ var Region_ServiceDesc = grpc.ServiceDesc{
 			Handler:    _Region_Greet_Handler,
 		},
 		{
-			MethodName: "Home",
-			Handler:    _Region_Home_Handler,
-		},
-		{
-			MethodName: "FindBindings",
-			Handler:    _Region_FindBindings_Handler,
-		},
-		{
-			MethodName: "ServeLogin",
-			Handler:    _Region_ServeLogin_Handler,
-		},
-		{
 			MethodName: "ListPeople",
 			Handler:    _Region_ListPeople_Handler,
-		},
-		{
-			MethodName: "SignUp",
-			Handler:    _Region_SignUp_Handler,
-		},
-		{
-			MethodName: "Page",
-			Handler:    _Region_Page_Handler,
 		},
 		{
 			MethodName: "Introduce",
 			Handler:    _Region_Introduce_Handler,
 		},
 		{
-			MethodName: "Arrived",
-			Handler:    _Region_Arrived_Handler,
-		},
-		{
-			MethodName: "ConfirmReplicas",
-			Handler:    _Region_ConfirmReplicas_Handler,
-		},
-		{
-			MethodName: "Erase",
-			Handler:    _Region_Erase_Handler,
-		},
-		{
-			MethodName: "RoomSigners",
-			Handler:    _Region_RoomSigners_Handler,
-		},
-		{
-			MethodName: "Invite",
-			Handler:    _Region_Invite_Handler,
-		},
-		{
-			MethodName: "ListRooms",
-			Handler:    _Region_ListRooms_Handler,
-		},
-		{
-			MethodName: "ChangeRoom",
-			Handler:    _Region_ChangeRoom_Handler,
-		},
-		{
-			MethodName: "Confirm",
-			Handler:    _Region_Confirm_Handler,
-		},
-		{
 			MethodName: "Heard",
 			Handler:    _Region_Heard_Handler,
-		},
-		{
-			MethodName: "Remove",
-			Handler:    _Region_Remove_Handler,
-		},
-		{
-			MethodName: "Adopt",
-			Handler:    _Region_Adopt_Handler,
-		},
-		{
-			MethodName: "Search",
-			Handler:    _Region_Search_Handler,
-		},
-		{
-			MethodName: "ServeRecipient",
-			Handler:    _Region_ServeRecipient_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

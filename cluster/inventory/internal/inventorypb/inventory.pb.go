@@ -390,10 +390,7 @@ const file_cluster_inventory_internal_inventorypb_inventory_proto_rawDesc = "" +
 	"\x04Rows\x12\x16\n" +
 	"\x06events\x18\x01 \x01(\x03R\x06events\x12$\n" +
 	"\rconversations\x18\x02 \x01(\x03R\rconversations\x12\x1a\n" +
-	"\breplicas\x18\x03 \x03(\tR\breplicas2\xa1\x01\n" +
-	"\tInventory\x12D\n" +
-	"\x04Find\x12 .parley.inventory.v1.FindRequest\x1a\x1a.parley.inventory.v1.Found\x12N\n" +
-	"\tFindFiles\x12%.parley.inventory.v1.FindFilesRequest\x1a\x1a.parley.inventory.v1.FoundBFZDgithub.com/parley-chat/parley/cluster/inventory/internal/inventorypbb\x06proto3"
+	"\breplicas\x18\x03 \x03(\tR\breplicasBFZDgithub.com/parley-chat/parley/cluster/inventory/internal/inventorypbb\x06proto3"
 
 var (
 	file_cluster_inventory_internal_inventorypb_inventory_proto_rawDescOnce sync.Once
@@ -418,12 +415,8 @@ var file_cluster_inventory_internal_inventorypb_inventory_proto_goTypes = []any{
 var file_cluster_inventory_internal_inventorypb_inventory_proto_depIdxs = []int32{
 	3, // 0: parley.inventory.v1.Found.places:type_name -> parley.inventory.v1.Place
 	4, // 1: parley.inventory.v1.Place.rows:type_name -> parley.inventory.v1.Rows
-	0, // 2: parley.inventory.v1.Inventory.Find:input_type -> parley.inventory.v1.FindRequest
-	1, // 3: parley.inventory.v1.Inventory.FindFiles:input_type -> parley.inventory.v1.FindFilesRequest
-	2, // 4: parley.inventory.v1.Inventory.Find:output_type -> parley.inventory.v1.Found
-	2, // 5: parley.inventory.v1.Inventory.FindFiles:output_type -> parley.inventory.v1.Found
-	4, // [4:6] is the sub-list for method output_type
-	2, // [2:4] is the sub-list for method input_type
+	2, // [2:2] is the sub-list for method output_type
+	2, // [2:2] is the sub-list for method input_type
 	2, // [2:2] is the sub-list for extension type_name
 	2, // [2:2] is the sub-list for extension extendee
 	0, // [0:2] is the sub-list for field type_name
@@ -442,7 +435,7 @@ func file_cluster_inventory_internal_inventorypb_inventory_proto_init() {
 			NumEnums:      0,
 			NumMessages:   5,
 			NumExtensions: 0,
-			NumServices:   1,
+			NumServices:   0,
 		},
 		GoTypes:           file_cluster_inventory_internal_inventorypb_inventory_proto_goTypes,
 		DependencyIndexes: file_cluster_inventory_internal_inventorypb_inventory_proto_depIdxs,

@@ -830,18 +830,9 @@ const file_region_files_internal_filespb_files_proto_rawDesc = "" +
 	"\tremaining\x18\x01 \x01(\x03R\tremaining\x12'\n" +
 	"\x0fremaining_bytes\x18\x02 \x01(\x03R\x0eremainingBytes\x12\x12\n" +
 	"\x04lost\x18\x03 \x01(\x03R\x04lost\x12;\n" +
-	"\rlost_examples\x18\x04 \x03(\v2\x16.parley.log.v1.FileUseR\flostExamples2\x93\x05\n" +
-	"\x05Files\x12:\n" +
-	"\x06Create\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x128\n" +
-	"\x04Find\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
-	"\x06Append\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
-	"\x06Finish\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12:\n" +
-	"\x06Remove\x12\x17.parley.files.v1.Upload\x1a\x17.parley.files.v1.Upload\x12=\n" +
-	"\x04Read\x12\x1c.parley.files.v1.ReadRequest\x1a\x15.parley.files.v1.Part0\x01\x12@\n" +
-	"\x04Used\x12\x1c.parley.files.v1.UsedRequest\x1a\x1a.parley.files.v1.UsedReply\x12F\n" +
-	"\x06Locate\x12\x1e.parley.files.v1.LocateRequest\x1a\x1c.parley.files.v1.LocateReply\x12F\n" +
-	"\x06Settle\x12\x1e.parley.files.v1.SettleRequest\x1a\x1c.parley.files.v1.SettleReply\x12O\n" +
-	"\tDepending\x12!.parley.files.v1.DependingRequest\x1a\x1f.parley.files.v1.DependingReplyB=Z;github.com/parley-chat/parley/region/files/internal/filespbb\x06proto3"
+	"\rlost_examples\x18\x04 \x03(\v2\x16.parley.log.v1.FileUseR\flostExamples2F\n" +
+	"\x05Files\x12=\n" +
+	"\x04Read\x12\x1c.parley.files.v1.ReadRequest\x1a\x15.parley.files.v1.Part0\x01B=Z;github.com/parley-chat/parley/region/files/internal/filespbb\x06proto3"
 
 var (
 	file_region_files_internal_filespb_files_proto_rawDescOnce sync.Once
@@ -879,28 +870,10 @@ var file_region_files_internal_filespb_files_proto_depIdxs = []int32{
 	7,  // 3: parley.files.v1.LocateReply.holdings:type_name -> parley.files.v1.Holding
 	12, // 4: parley.files.v1.Holding.file:type_name -> parley.log.v1.File
 	13, // 5: parley.files.v1.DependingReply.lost_examples:type_name -> parley.log.v1.FileUse
-	0,  // 6: parley.files.v1.Files.Create:input_type -> parley.files.v1.Upload
-	0,  // 7: parley.files.v1.Files.Find:input_type -> parley.files.v1.Upload
-	0,  // 8: parley.files.v1.Files.Append:input_type -> parley.files.v1.Upload
-	0,  // 9: parley.files.v1.Files.Finish:input_type -> parley.files.v1.Upload
-	0,  // 10: parley.files.v1.Files.Remove:input_type -> parley.files.v1.Upload
-	1,  // 11: parley.files.v1.Files.Read:input_type -> parley.files.v1.ReadRequest
-	2,  // 12: parley.files.v1.Files.Used:input_type -> parley.files.v1.UsedRequest
-	5,  // 13: parley.files.v1.Files.Locate:input_type -> parley.files.v1.LocateRequest
-	8,  // 14: parley.files.v1.Files.Settle:input_type -> parley.files.v1.SettleRequest
-	10, // 15: parley.files.v1.Files.Depending:input_type -> parley.files.v1.DependingRequest
-	0,  // 16: parley.files.v1.Files.Create:output_type -> parley.files.v1.Upload
-	0,  // 17: parley.files.v1.Files.Find:output_type -> parley.files.v1.Upload
-	0,  // 18: parley.files.v1.Files.Append:output_type -> parley.files.v1.Upload
-	0,  // 19: parley.files.v1.Files.Finish:output_type -> parley.files.v1.Upload
-	0,  // 20: parley.files.v1.Files.Remove:output_type -> parley.files.v1.Upload
-	4,  // 21: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
-	3,  // 22: parley.files.v1.Files.Used:output_type -> parley.files.v1.UsedReply
-	6,  // 23: parley.files.v1.Files.Locate:output_type -> parley.files.v1.LocateReply
-	9,  // 24: parley.files.v1.Files.Settle:output_type -> parley.files.v1.SettleReply
-	11, // 25: parley.files.v1.Files.Depending:output_type -> parley.files.v1.DependingReply
-	16, // [16:26] is the sub-list for method output_type
-	6,  // [6:16] is the sub-list for method input_type
+	1,  // 6: parley.files.v1.Files.Read:input_type -> parley.files.v1.ReadRequest
+	4,  // 7: parley.files.v1.Files.Read:output_type -> parley.files.v1.Part
+	7,  // [7:8] is the sub-list for method output_type
+	6,  // [6:7] is the sub-list for method input_type
 	6,  // [6:6] is the sub-list for extension type_name
 	6,  // [6:6] is the sub-list for extension extendee
 	0,  // [0:6] is the sub-list for field type_name

@@ -23,42 +23,17 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Files_Create_FullMethodName    = "/parley.files.v1.Files/Create"
-	Files_Find_FullMethodName      = "/parley.files.v1.Files/Find"
-	Files_Append_FullMethodName    = "/parley.files.v1.Files/Append"
-	Files_Finish_FullMethodName    = "/parley.files.v1.Files/Finish"
-	Files_Remove_FullMethodName    = "/parley.files.v1.Files/Remove"
-	Files_Read_FullMethodName      = "/parley.files.v1.Files/Read"
-	Files_Used_FullMethodName      = "/parley.files.v1.Files/Used"
-	Files_Locate_FullMethodName    = "/parley.files.v1.Files/Locate"
-	Files_Settle_FullMethodName    = "/parley.files.v1.Files/Settle"
-	Files_Depending_FullMethodName = "/parley.files.v1.Files/Depending"
+	Files_Read_FullMethodName = "/parley.files.v1.Files/Read"
 )
 
 // FilesClient is the client API for Files service.
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
+//
+// Files has the stream. region_calls.go declares the other requests.
 type FilesClient interface {
-	// Create begins an upload of a user whose home is the region.
-	Create(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
-	// Find returns an upload of a user.
-	Find(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
-	// Append writes data at the offset of an upload.
-	Append(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
-	// Finish checks a complete upload, and makes it a file.
-	Finish(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
-	// Remove removes an upload that is not finished.
-	Remove(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error)
 	// Read returns a file that the region keeps or has cached. The first part has the description.
 	Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Part], error)
-	// Used reports whether a message of a conversation has a file.
-	Used(ctx context.Context, in *UsedRequest, opts ...grpc.CallOption) (*UsedReply, error)
-	// Locate returns what the region knows of some files.
-	Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error)
-	// Settle makes the region fetch or remove a file, if its own findings call for that.
-	Settle(ctx context.Context, in *SettleRequest, opts ...grpc.CallOption) (*SettleReply, error)
-	// Depending settles the files that the region knows, and counts those that only a leaving region keeps.
-	Depending(ctx context.Context, in *DependingRequest, opts ...grpc.CallOption) (*DependingReply, error)
 }
 
 type filesClient struct {
@@ -67,56 +42,6 @@ type filesClient struct {
 
 func NewFilesClient(cc grpc.ClientConnInterface) FilesClient {
 	return &filesClient{cc}
-}
-
-func (c *filesClient) Create(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(Upload)
-	err := c.cc.Invoke(ctx, Files_Create_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Find(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(Upload)
-	err := c.cc.Invoke(ctx, Files_Find_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Append(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(Upload)
-	err := c.cc.Invoke(ctx, Files_Append_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Finish(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(Upload)
-	err := c.cc.Invoke(ctx, Files_Finish_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Remove(ctx context.Context, in *Upload, opts ...grpc.CallOption) (*Upload, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(Upload)
-	err := c.cc.Invoke(ctx, Files_Remove_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
 }
 
 func (c *filesClient) Read(ctx context.Context, in *ReadRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Part], error) {
@@ -138,70 +63,14 @@ func (c *filesClient) Read(ctx context.Context, in *ReadRequest, opts ...grpc.Ca
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Files_ReadClient = grpc.ServerStreamingClient[Part]
 
-func (c *filesClient) Used(ctx context.Context, in *UsedRequest, opts ...grpc.CallOption) (*UsedReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(UsedReply)
-	err := c.cc.Invoke(ctx, Files_Used_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Locate(ctx context.Context, in *LocateRequest, opts ...grpc.CallOption) (*LocateReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(LocateReply)
-	err := c.cc.Invoke(ctx, Files_Locate_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Settle(ctx context.Context, in *SettleRequest, opts ...grpc.CallOption) (*SettleReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(SettleReply)
-	err := c.cc.Invoke(ctx, Files_Settle_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-func (c *filesClient) Depending(ctx context.Context, in *DependingRequest, opts ...grpc.CallOption) (*DependingReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(DependingReply)
-	err := c.cc.Invoke(ctx, Files_Depending_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
 // FilesServer is the server API for Files service.
 // All implementations must embed UnimplementedFilesServer
 // for forward compatibility.
+//
+// Files has the stream. region_calls.go declares the other requests.
 type FilesServer interface {
-	// Create begins an upload of a user whose home is the region.
-	Create(context.Context, *Upload) (*Upload, error)
-	// Find returns an upload of a user.
-	Find(context.Context, *Upload) (*Upload, error)
-	// Append writes data at the offset of an upload.
-	Append(context.Context, *Upload) (*Upload, error)
-	// Finish checks a complete upload, and makes it a file.
-	Finish(context.Context, *Upload) (*Upload, error)
-	// Remove removes an upload that is not finished.
-	Remove(context.Context, *Upload) (*Upload, error)
 	// Read returns a file that the region keeps or has cached. The first part has the description.
 	Read(*ReadRequest, grpc.ServerStreamingServer[Part]) error
-	// Used reports whether a message of a conversation has a file.
-	Used(context.Context, *UsedRequest) (*UsedReply, error)
-	// Locate returns what the region knows of some files.
-	Locate(context.Context, *LocateRequest) (*LocateReply, error)
-	// Settle makes the region fetch or remove a file, if its own findings call for that.
-	Settle(context.Context, *SettleRequest) (*SettleReply, error)
-	// Depending settles the files that the region knows, and counts those that only a leaving region keeps.
-	Depending(context.Context, *DependingRequest) (*DependingReply, error)
 	mustEmbedUnimplementedFilesServer()
 }
 
@@ -212,35 +81,8 @@ type FilesServer interface {
 // pointer dereference when methods are called.
 type UnimplementedFilesServer struct{}
 
-func (UnimplementedFilesServer) Create(context.Context, *Upload) (*Upload, error) {
-	return nil, status.Error(codes.Unimplemented, "method Create not implemented")
-}
-func (UnimplementedFilesServer) Find(context.Context, *Upload) (*Upload, error) {
-	return nil, status.Error(codes.Unimplemented, "method Find not implemented")
-}
-func (UnimplementedFilesServer) Append(context.Context, *Upload) (*Upload, error) {
-	return nil, status.Error(codes.Unimplemented, "method Append not implemented")
-}
-func (UnimplementedFilesServer) Finish(context.Context, *Upload) (*Upload, error) {
-	return nil, status.Error(codes.Unimplemented, "method Finish not implemented")
-}
-func (UnimplementedFilesServer) Remove(context.Context, *Upload) (*Upload, error) {
-	return nil, status.Error(codes.Unimplemented, "method Remove not implemented")
-}
 func (UnimplementedFilesServer) Read(*ReadRequest, grpc.ServerStreamingServer[Part]) error {
 	return status.Error(codes.Unimplemented, "method Read not implemented")
-}
-func (UnimplementedFilesServer) Used(context.Context, *UsedRequest) (*UsedReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Used not implemented")
-}
-func (UnimplementedFilesServer) Locate(context.Context, *LocateRequest) (*LocateReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Locate not implemented")
-}
-func (UnimplementedFilesServer) Settle(context.Context, *SettleRequest) (*SettleReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Settle not implemented")
-}
-func (UnimplementedFilesServer) Depending(context.Context, *DependingRequest) (*DependingReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Depending not implemented")
 }
 func (UnimplementedFilesServer) mustEmbedUnimplementedFilesServer() {}
 func (UnimplementedFilesServer) testEmbeddedByValue()               {}
@@ -263,96 +105,6 @@ func RegisterFilesServer(s grpc.ServiceRegistrar, srv FilesServer) {
 	s.RegisterService(&Files_ServiceDesc, srv)
 }
 
-func _Files_Create_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(Upload)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Create(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Create_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Create(ctx, req.(*Upload))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Find_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(Upload)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Find(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Find_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Find(ctx, req.(*Upload))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Append_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(Upload)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Append(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Append_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Append(ctx, req.(*Upload))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Finish_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(Upload)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Finish(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Finish_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Finish(ctx, req.(*Upload))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Remove_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(Upload)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Remove(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Remove_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Remove(ctx, req.(*Upload))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 func _Files_Read_Handler(srv interface{}, stream grpc.ServerStream) error {
 	m := new(ReadRequest)
 	if err := stream.RecvMsg(m); err != nil {
@@ -364,122 +116,13 @@ func _Files_Read_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Files_ReadServer = grpc.ServerStreamingServer[Part]
 
-func _Files_Used_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(UsedRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Used(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Used_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Used(ctx, req.(*UsedRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Locate_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(LocateRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Locate(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Locate_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Locate(ctx, req.(*LocateRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Settle_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(SettleRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Settle(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Settle_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Settle(ctx, req.(*SettleRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-func _Files_Depending_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(DependingRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(FilesServer).Depending(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Files_Depending_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(FilesServer).Depending(ctx, req.(*DependingRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
 // Files_ServiceDesc is the grpc.ServiceDesc for Files service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
 var Files_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "parley.files.v1.Files",
 	HandlerType: (*FilesServer)(nil),
-	Methods: []grpc.MethodDesc{
-		{
-			MethodName: "Create",
-			Handler:    _Files_Create_Handler,
-		},
-		{
-			MethodName: "Find",
-			Handler:    _Files_Find_Handler,
-		},
-		{
-			MethodName: "Append",
-			Handler:    _Files_Append_Handler,
-		},
-		{
-			MethodName: "Finish",
-			Handler:    _Files_Finish_Handler,
-		},
-		{
-			MethodName: "Remove",
-			Handler:    _Files_Remove_Handler,
-		},
-		{
-			MethodName: "Used",
-			Handler:    _Files_Used_Handler,
-		},
-		{
-			MethodName: "Locate",
-			Handler:    _Files_Locate_Handler,
-		},
-		{
-			MethodName: "Settle",
-			Handler:    _Files_Settle_Handler,
-		},
-		{
-			MethodName: "Depending",
-			Handler:    _Files_Depending_Handler,
-		},
-	},
+	Methods:     []grpc.MethodDesc{},
 	Streams: []grpc.StreamDesc{
 		{
 			StreamName:    "Read",

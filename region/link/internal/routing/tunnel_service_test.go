@@ -23,14 +23,14 @@ func TestDetourKeepsTheChecksOfCertificates(t *testing.T) {
 		w.start(ap, 0)
 		w.start(sa, 0)
 		w.start(eu, 0, func(from transport.Identity, _ string, first any) error {
-			if q, ok := first.(*linkpb.HomeRequest); ok {
-				return status.Error(codes.AlreadyExists, q.GetUser()+" comes from "+from.Region)
+			if q, ok := first.(*linkpb.HeardRequest); ok {
+				return status.Error(codes.AlreadyExists, q.GetLost()+" comes from "+from.Region)
 			}
 			return nil
 		})
 		require.NoError(t, w.Cut(us, eu))
 		w.settle()
-		_, err := linkpb.NewRegionClient(w.router(us, eu)).Home(t.Context(), &linkpb.HomeRequest{User: "ann"})
+		_, err := linkpb.NewRegionClient(w.router(us, eu)).Heard(t.Context(), &linkpb.HeardRequest{Lost: "ann"})
 		require.ErrorContains(t, err, "ann comes from "+us)
 
 		mistaken := w.linksOf(ap)

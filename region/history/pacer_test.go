@@ -1,4 +1,4 @@
-package link
+package history
 
 import (
 	"context"
@@ -13,7 +13,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
 )
 
 const pacedRoundTrip = 100 * time.Millisecond
@@ -43,7 +42,7 @@ func (l *pacedLink) readPage(_ context.Context, maxBytes int) (timedPage, error)
 
 	time.Sleep(queue + pacedRoundTrip) // virtual time
 	events := []*event.Event{{Text: strings.Repeat(".", size)}}
-	return timedPage{history.Page{Events: events}, l.work}, nil
+	return timedPage{Page{Events: events}, l.work}, nil
 }
 
 // backfill has some shards read pages for a minute, and returns their bytes per second.

@@ -2,9 +2,9 @@
 // versions:
 // - protoc-gen-go-grpc v1.6.2
 // - protoc             v3.21.12
-// source: internal/server/regioncall/adminpb/admin.proto
+// source: internal/server/admin/adminpb/admin.proto
 
-// The parts of admin commands that run in other regions or on other nodes. Changes only add fields.
+// The parts of admin commands that run on other nodes. Changes only add fields.
 //
 // Read by reflection: no hot path needs the code of vtprotobuf.
 
@@ -12,6 +12,7 @@ package adminpb
 
 import (
 	context "context"
+	querypb "github.com/parley-chat/parley/region/querypb"
 	grpc "google.golang.org/grpc"
 	codes "google.golang.org/grpc/codes"
 	status "google.golang.org/grpc/status"
@@ -21,110 +22,6 @@ import (
 // is compatible with the grpc package it is being compiled against.
 // Requires gRPC-Go v1.64.0 or later.
 const _ = grpc.SupportPackageIsVersion9
-
-const (
-	Admin_Call_FullMethodName = "/parley.admin.v1.Admin/Call"
-)
-
-// AdminClient is the client API for Admin service.
-//
-// For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
-type AdminClient interface {
-	// Call runs this region's part of a command.
-	Call(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error)
-}
-
-type adminClient struct {
-	cc grpc.ClientConnInterface
-}
-
-func NewAdminClient(cc grpc.ClientConnInterface) AdminClient {
-	return &adminClient{cc}
-}
-
-func (c *adminClient) Call(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error) {
-	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(CallReply)
-	err := c.cc.Invoke(ctx, Admin_Call_FullMethodName, in, out, cOpts...)
-	if err != nil {
-		return nil, err
-	}
-	return out, nil
-}
-
-// AdminServer is the server API for Admin service.
-// All implementations must embed UnimplementedAdminServer
-// for forward compatibility.
-type AdminServer interface {
-	// Call runs this region's part of a command.
-	Call(context.Context, *CallRequest) (*CallReply, error)
-	mustEmbedUnimplementedAdminServer()
-}
-
-// UnimplementedAdminServer must be embedded to have
-// forward compatible implementations.
-//
-// NOTE: this should be embedded by value instead of pointer to avoid a nil
-// pointer dereference when methods are called.
-type UnimplementedAdminServer struct{}
-
-func (UnimplementedAdminServer) Call(context.Context, *CallRequest) (*CallReply, error) {
-	return nil, status.Error(codes.Unimplemented, "method Call not implemented")
-}
-func (UnimplementedAdminServer) mustEmbedUnimplementedAdminServer() {}
-func (UnimplementedAdminServer) testEmbeddedByValue()               {}
-
-// UnsafeAdminServer may be embedded to opt out of forward compatibility for this service.
-// Use of this interface is not recommended, as added methods to AdminServer will
-// result in compilation errors.
-type UnsafeAdminServer interface {
-	mustEmbedUnimplementedAdminServer()
-}
-
-func RegisterAdminServer(s grpc.ServiceRegistrar, srv AdminServer) {
-	// If the following call panics, it indicates UnimplementedAdminServer was
-	// embedded by pointer and is nil.  This will cause panics if an
-	// unimplemented method is ever invoked, so we test this at initialization
-	// time to prevent it from happening at runtime later due to I/O.
-	if t, ok := srv.(interface{ testEmbeddedByValue() }); ok {
-		t.testEmbeddedByValue()
-	}
-	s.RegisterService(&Admin_ServiceDesc, srv)
-}
-
-func _Admin_Call_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(CallRequest)
-	if err := dec(in); err != nil {
-		return nil, err
-	}
-	if interceptor == nil {
-		return srv.(AdminServer).Call(ctx, in)
-	}
-	info := &grpc.UnaryServerInfo{
-		Server:     srv,
-		FullMethod: Admin_Call_FullMethodName,
-	}
-	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(AdminServer).Call(ctx, req.(*CallRequest))
-	}
-	return interceptor(ctx, in, info, handler)
-}
-
-// Admin_ServiceDesc is the grpc.ServiceDesc for Admin service.
-// It's only intended for direct use with grpc.RegisterService,
-// and not to be introspected or modified (even as a copy)
-var Admin_ServiceDesc = grpc.ServiceDesc{
-	ServiceName: "parley.admin.v1.Admin",
-	HandlerType: (*AdminServer)(nil),
-	Methods: []grpc.MethodDesc{
-		{
-			MethodName: "Call",
-			Handler:    _Admin_Call_Handler,
-		},
-	},
-	Streams:  []grpc.StreamDesc{},
-	Metadata: "internal/server/regioncall/adminpb/admin.proto",
-}
 
 const (
 	Node_Capture_FullMethodName  = "/parley.admin.v1.Node/Capture"
@@ -139,11 +36,11 @@ const (
 // Node is for the other nodes of the region. Its requests and replies have only the field json.
 type NodeClient interface {
 	// Capture returns this node's part of parley debug.
-	Capture(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error)
+	Capture(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error)
 	// Describe identifies this node's process, and says whether its gate is open.
-	Describe(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error)
+	Describe(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error)
 	// Restart restarts this node, or only checks that it could. Only voters may ask.
-	Restart(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error)
+	Restart(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error)
 }
 
 type nodeClient struct {
@@ -154,9 +51,9 @@ func NewNodeClient(cc grpc.ClientConnInterface) NodeClient {
 	return &nodeClient{cc}
 }
 
-func (c *nodeClient) Capture(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error) {
+func (c *nodeClient) Capture(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(CallReply)
+	out := new(querypb.CallReply)
 	err := c.cc.Invoke(ctx, Node_Capture_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -164,9 +61,9 @@ func (c *nodeClient) Capture(ctx context.Context, in *CallRequest, opts ...grpc.
 	return out, nil
 }
 
-func (c *nodeClient) Describe(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error) {
+func (c *nodeClient) Describe(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(CallReply)
+	out := new(querypb.CallReply)
 	err := c.cc.Invoke(ctx, Node_Describe_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -174,9 +71,9 @@ func (c *nodeClient) Describe(ctx context.Context, in *CallRequest, opts ...grpc
 	return out, nil
 }
 
-func (c *nodeClient) Restart(ctx context.Context, in *CallRequest, opts ...grpc.CallOption) (*CallReply, error) {
+func (c *nodeClient) Restart(ctx context.Context, in *querypb.CallRequest, opts ...grpc.CallOption) (*querypb.CallReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
-	out := new(CallReply)
+	out := new(querypb.CallReply)
 	err := c.cc.Invoke(ctx, Node_Restart_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
@@ -191,11 +88,11 @@ func (c *nodeClient) Restart(ctx context.Context, in *CallRequest, opts ...grpc.
 // Node is for the other nodes of the region. Its requests and replies have only the field json.
 type NodeServer interface {
 	// Capture returns this node's part of parley debug.
-	Capture(context.Context, *CallRequest) (*CallReply, error)
+	Capture(context.Context, *querypb.CallRequest) (*querypb.CallReply, error)
 	// Describe identifies this node's process, and says whether its gate is open.
-	Describe(context.Context, *CallRequest) (*CallReply, error)
+	Describe(context.Context, *querypb.CallRequest) (*querypb.CallReply, error)
 	// Restart restarts this node, or only checks that it could. Only voters may ask.
-	Restart(context.Context, *CallRequest) (*CallReply, error)
+	Restart(context.Context, *querypb.CallRequest) (*querypb.CallReply, error)
 	mustEmbedUnimplementedNodeServer()
 }
 
@@ -206,13 +103,13 @@ type NodeServer interface {
 // pointer dereference when methods are called.
 type UnimplementedNodeServer struct{}
 
-func (UnimplementedNodeServer) Capture(context.Context, *CallRequest) (*CallReply, error) {
+func (UnimplementedNodeServer) Capture(context.Context, *querypb.CallRequest) (*querypb.CallReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Capture not implemented")
 }
-func (UnimplementedNodeServer) Describe(context.Context, *CallRequest) (*CallReply, error) {
+func (UnimplementedNodeServer) Describe(context.Context, *querypb.CallRequest) (*querypb.CallReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Describe not implemented")
 }
-func (UnimplementedNodeServer) Restart(context.Context, *CallRequest) (*CallReply, error) {
+func (UnimplementedNodeServer) Restart(context.Context, *querypb.CallRequest) (*querypb.CallReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Restart not implemented")
 }
 func (UnimplementedNodeServer) mustEmbedUnimplementedNodeServer() {}
@@ -237,7 +134,7 @@ func RegisterNodeServer(s grpc.ServiceRegistrar, srv NodeServer) {
 }
 
 func _Node_Capture_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(CallRequest)
+	in := new(querypb.CallRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -249,13 +146,13 @@ func _Node_Capture_Handler(srv interface{}, ctx context.Context, dec func(interf
 		FullMethod: Node_Capture_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(NodeServer).Capture(ctx, req.(*CallRequest))
+		return srv.(NodeServer).Capture(ctx, req.(*querypb.CallRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
 
 func _Node_Describe_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(CallRequest)
+	in := new(querypb.CallRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -267,13 +164,13 @@ func _Node_Describe_Handler(srv interface{}, ctx context.Context, dec func(inter
 		FullMethod: Node_Describe_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(NodeServer).Describe(ctx, req.(*CallRequest))
+		return srv.(NodeServer).Describe(ctx, req.(*querypb.CallRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
 
 func _Node_Restart_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
-	in := new(CallRequest)
+	in := new(querypb.CallRequest)
 	if err := dec(in); err != nil {
 		return nil, err
 	}
@@ -285,7 +182,7 @@ func _Node_Restart_Handler(srv interface{}, ctx context.Context, dec func(interf
 		FullMethod: Node_Restart_FullMethodName,
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
-		return srv.(NodeServer).Restart(ctx, req.(*CallRequest))
+		return srv.(NodeServer).Restart(ctx, req.(*querypb.CallRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -311,5 +208,5 @@ var Node_ServiceDesc = grpc.ServiceDesc{
 		},
 	},
 	Streams:  []grpc.StreamDesc{},
-	Metadata: "internal/server/regioncall/adminpb/admin.proto",
+	Metadata: "internal/server/admin/adminpb/admin.proto",
 }

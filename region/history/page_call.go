@@ -1,4 +1,4 @@
-package link
+package history
 
 import (
 	"cmp"
@@ -6,41 +6,40 @@ import (
 	"fmt"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
-	"github.com/parley-chat/parley/internal/transport/rpc"
-	"github.com/parley-chat/parley/internal/util/progress"
+	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/history"
-	"github.com/parley-chat/parley/region/link/linkpb"
+	"github.com/parley-chat/parley/region/querypb"
+	"github.com/parley-chat/parley/region/regioncall"
 	"github.com/parley-chat/parley/region/shard"
 )
 
-const (
-	// pageTimeout is how long a region may take to begin a page or a snapshot.
-	pageTimeout = time.Minute
-	// maxForwardedBytes bounds a page that this region reads on behalf of another region. An older node can't see that
-	// transfer's progress.
-	maxForwardedBytes = 64 << 10
-)
+var pageCall = regioncall.Declare("/parley.link.v1.Region/Page", server.servePage, regioncall.Policy{
+	Timeout:          time.Minute,
+	Callers:          regioncall.NamedRegion,
+	Unreachable:      regioncall.Fails,
+	ForwardsProgress: true,
+})
 
-// Page implements history.Remote.
-func (l *Links) Page(ctx context.Context, name string, conv event.Conv, q history.Request) (history.Page, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return history.Page{}, err
-	}
-	return p.page(ctx, conv, q)
+// server is a History, which may pass the calls that it serves on to a third region.
+type server interface {
+	regioncall.Host
+	servePage(context.Context, *querypb.PageRequest) (*querypb.PageReply, error)
+	serveSearch(context.Context, *querypb.SearchQuery) (*querypb.Found, error)
 }
 
-func (p *peer) pageRequest(conv event.Conv, q history.Request) *linkpb.PageRequest {
+// maxForwardedBytes bounds a page that this region reads on behalf of another region. An older node can't see that
+// transfer's progress.
+const maxForwardedBytes = 64 << 10
+
+func (h *History) pageRequest(conv event.Conv, q Request) *querypb.PageRequest {
 	if len(q.AskedRegions) > 1 {
 		q.Bytes = min(cmp.Or(q.Bytes, maxForwardedBytes), maxForwardedBytes)
 	}
-	request := &linkpb.PageRequest{
+	request := &querypb.PageRequest{
+		Region:        h.name,
+		Zones:         h.zones.Names(),
 		Conv:          conv[:],
 		Forward:       q.Forward,
 		After:         logpb.FromCursor(q.After),
@@ -63,48 +62,38 @@ func (p *peer) pageRequest(conv event.Conv, q history.Request) *linkpb.PageReque
 		CountReplies:  q.CountReplies,
 		Messages:      logpb.FromIDs(q.Messages),
 	}
-	request.Region, request.Zones = p.ownRegion()
 	if !q.Before.IsZero() {
 		request.Before = &logpb.Pos{Origin: q.Before.Origin, Seq: q.Before.Seq}
 	}
 	return request
 }
 
-func (p *peer) page(ctx context.Context, conv event.Conv, q history.Request) (history.Page, error) {
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return history.Page{}, err
-	}
-	defer cancel()
-
-	if q.Purpose != history.ForBackfill {
-		page, err := p.readPage(ctx, conv, q)
+// AskForPage returns the result of Answer in another region. A page ForBackfill gives way to live messages, so it may
+// be smaller than requested.
+func (h *History) AskForPage(ctx context.Context, region string, conv event.Conv, q Request) (Page, error) {
+	if q.Purpose != ForBackfill {
+		page, err := h.askForTimedPage(ctx, region, conv, q)
 		return page.Page, err
 	}
 
-	p.mu.Lock()
-	roundTrip := p.roundTrip
-	p.mu.Unlock()
-
-	page, err := p.backfills.read(ctx, roundTrip, func(ctx context.Context, maxBytes int) (timedPage, error) {
+	read := func(ctx context.Context, maxBytes int) (timedPage, error) {
 		q.Bytes = min(cmp.Or(q.Bytes, maxBytes), maxBytes)
-		return p.readPage(ctx, conv, q)
-	})
+		return h.askForTimedPage(ctx, region, conv, q)
+	}
+	p, _ := h.pacers.LoadOrStore(region, newPacer())
+	page, err := p.(*pacer).read(ctx, h.peers.Info(region).RoundTrip, read)
 	return page.Page, err
 }
 
-func (p *peer) readPage(ctx context.Context, conv event.Conv, q history.Request) (timedPage, error) {
-	ctx, stop := progress.WithTimeout(ctx, pageTimeout)
-	defer stop()
-
-	request := p.pageRequest(conv, q)
+func (h *History) askForTimedPage(ctx context.Context, region string, conv event.Conv, q Request) (timedPage, error) {
+	request := h.pageRequest(conv, q)
 	request.Reader = shard.ReaderOf(ctx)
-	reply, err := p.client.Page(ctx, request, rpc.ForwardedProgress{})
+	reply, err := pageCall.Ask(ctx, h, region, request)
 	if err != nil {
-		return timedPage{}, p.fromStatus(err)
+		return timedPage{}, err
 	}
 
-	page := history.Page{
+	page := Page{
 		More:            reply.GetMore(),
 		IsCut:           reply.GetIsCut(),
 		IsFromReplica:   reply.GetIsFromReplica(),
@@ -119,48 +108,56 @@ func (p *peer) readPage(ctx context.Context, conv event.Conv, q history.Request)
 	for _, x := range reply.GetEvents() {
 		e, err := x.Event()
 		if err != nil {
-			return timedPage{}, fmt.Errorf("page from %s: %w", p.name, err)
+			return timedPage{}, fmt.Errorf("page from %s: %w", region, err)
 		}
 		page.Events = append(page.Events, e)
 	}
-	page.Replies = history.RepliesTo(page.Events, reply.GetReplies())
+	page.Replies = RepliesTo(page.Events, reply.GetReplies())
 	page.Threads = reply.GetThreads()
 	page.Changes, err = state.DecodeChanges(reply.GetChanges())
 	return timedPage{page, time.Duration(reply.GetWorkMicros()) * time.Microsecond}, err
 }
 
-// Page implements the gRPC service.
-func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.PageReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
+// servePage responds to AskForPage.
+func (h *History) servePage(ctx context.Context, q *querypb.PageRequest) (*querypb.PageReply, error) {
+	return ServePage(ctx, q, func(ctx context.Context, conv event.Conv, request Request) (Page, error) {
+		page, err := h.Answer(ctx, conv, request)
+		if err != nil {
+			return Page{}, err
+		}
+
+		// An empty page needs no check. A region outside a pinned room's zone has none of its events or threads, and
+		// must be able to say so to a region that asks all others.
+		if len(page.Events)+len(page.Threads) == 0 {
+			return page, nil
+		}
+		return page, h.zones.CheckRequester(ctx, q, conv)
+	})
+}
+
+// ServePage decodes another region's request for a page, and encodes the result of answer.
+func ServePage(
+	ctx context.Context, q *querypb.PageRequest, answer func(context.Context, event.Conv, Request) (Page, error),
+) (*querypb.PageReply, error) {
 	conv, err := event.ConvFromBytes(q.GetConv())
 	if err != nil {
-		return nil, status.Error(codes.InvalidArgument, err.Error())
+		return nil, coded.Errorf(coded.BadRequest, "conv: %v", err)
 	}
 	if q.Purpose == nil { // the caller would misread the page
-		return nil, status.Error(codes.InvalidArgument, "purpose: missing, so the calling region is too old")
+		return nil, coded.Errorf(coded.BadRequest, "purpose: missing, so the calling region is too old")
 	}
 
 	start := time.Now()
 	request := decodePageRequest(q)
-	if request.Purpose == history.ForPerson {
+	if request.Purpose == ForPerson {
 		ctx = shard.WithReader(ctx, q.GetReader())
 	}
-	page, err := s.region.History.Answer(ctx, conv, request)
+	page, err := answer(ctx, conv, request)
 	if err != nil {
-		return nil, toStatus(err)
+		return nil, err
 	}
 
-	// An empty page needs no check. A region outside a pinned room's zone has none of its events or threads, and must
-	// be able to say so to a region that asks all others.
-	if len(page.Events)+len(page.Threads) > 0 {
-		if err := s.checkRequester(ctx, q, conv); err != nil {
-			return nil, err
-		}
-	}
-
-	reply := &linkpb.PageReply{
+	reply := &querypb.PageReply{
 		More:            page.More,
 		IsCut:           page.IsCut,
 		IsFromReplica:   page.IsFromReplica,
@@ -184,9 +181,9 @@ func (s *Service) Page(ctx context.Context, q *linkpb.PageRequest) (*linkpb.Page
 	return reply, nil
 }
 
-func decodePageRequest(q *linkpb.PageRequest) history.Request {
-	request := history.Request{
-		Query: history.Query{
+func decodePageRequest(q *querypb.PageRequest) Request {
+	request := Request{
+		Query: Query{
 			Forward:      q.GetForward(),
 			After:        logpb.ToCursor(q.GetAfter()),
 			Before:       logpb.ToID(q.GetBefore()),
@@ -199,7 +196,7 @@ func decodePageRequest(q *linkpb.PageRequest) history.Request {
 			CountReplies: q.GetCountReplies(),
 			Messages:     logpb.ToIDs(q.GetMessages()),
 		},
-		Purpose:      history.Purpose(q.GetPurpose()),
+		Purpose:      Purpose(q.GetPurpose()),
 		AskedRegions: q.GetAskedRegions(),
 		BeforeAt:     event.Place{Stamp: logpb.ToStamp(q.GetBeforeTs(), q.GetBeforeN()), Origin: q.GetBeforeOrigin()},
 		Wanted:       logpb.ToIDs(q.GetWanted()),

@@ -1,10 +1,9 @@
-package regioncall
+package hosting
 
 import (
 	"context"
 	"log/slog"
 
-	"github.com/parley-chat/parley/internal/server/problem"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
@@ -12,10 +11,13 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/link"
+	"github.com/parley-chat/parley/region/regioncall"
 )
 
-// Host is the node that makes and serves calls.
+// Host is the node that runs a command.
 type Host struct {
+	regioncall.Caller
+
 	RegionName string
 	Region     *region.Region
 	Links      *link.Links
@@ -23,17 +25,12 @@ type Host struct {
 	Logger     *slog.Logger
 }
 
-// Hosted is a type that embeds a Host.
-type Hosted interface{ host() *Host }
-
-func (h *Host) host() *Host { return h }
-
 // AllRegions returns this region, and then the linked ones.
 func (h *Host) AllRegions() []string { return append([]string{h.RegionName}, h.Links.Regions()...) }
 
 // HomeOf returns a user's home region, or an error if the user is not registered.
 func (h *Host) HomeOf(ctx context.Context, user string) (string, error) {
-	if err := problem.CheckUser(user); err != nil {
+	if err := CheckUser(user); err != nil {
 		return "", err
 	}
 	home, err := h.Region.Homes.Home(ctx, user)

@@ -1,4 +1,4 @@
-package link
+package history
 
 import (
 	"context"
@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -41,7 +40,7 @@ type pacer struct {
 
 // timedPage is a page with the time that its source has taken to prepare it.
 type timedPage struct {
-	history.Page
+	Page
 
 	work time.Duration
 }

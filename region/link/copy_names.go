@@ -15,39 +15,7 @@ import (
 // reason.
 const noRegion = "(none)"
 
-// SignUp implements signup.Remote.
-func (l *Links) SignUp(ctx context.Context, name string, shard int) (*logpb.SignUpReply, error) {
-	p, err := l.peer(name)
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel, err := p.whileReachable(ctx)
-	if err != nil {
-		return nil, err
-	}
-	defer cancel()
-
-	reply, err := p.client.SignUp(ctx, &logpb.SignUpRequest{
-		Region: l.region.Name(), Shard: uint32(shard), Shards: uint32(len(l.region.Shards())),
-	})
-	return reply, p.fromStatus(err)
-}
-
-// SignUp implements the gRPC service.
-func (s *Service) SignUp(ctx context.Context, q *logpb.SignUpRequest) (*logpb.SignUpReply, error) {
-	if err := s.ready(); err != nil {
-		return nil, err
-	}
-	shard, err := s.shard(q)
-	if err != nil {
-		return nil, err
-	}
-
-	reply, err := s.region.SignUp.Answer(ctx, shard)
-	return reply, toStatus(err)
-}
-
-// CopyNames implements signup.Remote. It reads the other region's state, which unlike its rows includes what that
+// CopyNames implements peers.Links. It reads the other region's state, which unlike its rows includes what that
 // region has learned from a third region. The link keeps its position and continues reading meanwhile.
 func (l *Links) CopyNames(ctx context.Context, name string, shard int) error {
 	p, err := l.peer(name)
