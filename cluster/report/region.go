@@ -6,6 +6,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/cluster/report/internal/reportpb"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/condition"
 	"github.com/parley-chat/parley/region/commitlog"
 )
 
@@ -63,35 +64,38 @@ type Node struct {
 
 	Search *Search `json:"search,omitempty"` // missing if the node does not index messages
 	Purge  *Purge  `json:"purge,omitempty"`  // missing if the node did not answer
-	// FailedNotifications maps each notification channel that is failing on this node to the reason.
-	FailedNotifications map[string]string `json:"failed_notifications,omitempty"`
-	CertificateProblem  string            `json:"certificate_problem,omitempty"` // why ACME fails
-	SignInProblem       string            `json:"sign_in_problem,omitempty"`     // why nobody can sign in at the node
-	FilesProblem        string            `json:"files_problem,omitempty"`       // why it can't write to its file storage
-	DatabaseProblem     string            `json:"database_problem,omitempty"`    // why its database isn't the log's
-	DatabaseError       string            `json:"database_error,omitempty"`      // why it can't reach its database
-	RestartProblem      string            `json:"restart_problem,omitempty"`     // why a restart would fail
-	StuckLinks          map[string]string `json:"stuck_links,omitempty"`         // the error, by region
-	GossipProblems      []string          `json:"gossip_problems,omitempty"`
-	NodeLoss            []PacketLoss      `json:"node_loss,omitempty"` // to the region's other nodes
-	LinkLoss            []PacketLoss      `json:"link_loss,omitempty"` // to other regions
+
+	NodeLoss []PacketLoss `json:"node_loss,omitempty"` // to the region's other nodes
+	LinkLoss []PacketLoss `json:"link_loss,omitempty"` // to other regions
 
 	// These are missing if the node did not answer, or runs a version that does not report them.
-	Clock           *Clock        `json:"clock,omitempty"`
-	Certificates    []Certificate `json:"certificates,omitempty"`
-	HasSendHook     *bool         `json:"has_send_hook,omitempty"`
-	SendHookProblem string        `json:"send_hook_problem,omitempty"` // set while the hook is failing
-	Memory          *Memory       `json:"memory,omitempty"`
-	RecentCrashes   int           `json:"recent_crashes,omitempty"` // within CrashWindow
+	Clock         *Clock        `json:"clock,omitempty"`
+	Certificates  []Certificate `json:"certificates,omitempty"`
+	HasSendHook   *bool         `json:"has_send_hook,omitempty"`
+	Memory        *Memory       `json:"memory,omitempty"`
+	RecentCrashes int           `json:"recent_crashes,omitempty"` // within CrashWindow
 
 	// Clients counts the clients that are connected to the node or relayed to it, and Arrivals all since its start.
 	Clients  int    `json:"clients,omitempty"`
 	Arrivals uint64 `json:"arrivals,omitempty"`
 
-	PendingSettings []string          `json:"pending_settings,omitempty"` // reloaded, but they need a restart
-	UncoveredNames  []string          `json:"uncovered_names,omitempty"`  // used by clients, but not in its certificate
-	FailingProbes   map[string]string `json:"failing_probes,omitempty"`   // the error, by region
-	RemovedCallers  []string          `json:"removed_callers,omitempty"`  // removed regions that still contact it
+	// Conditions is what the node reports as wrong. The next fields repeat some of them: see conditions.go.
+	Conditions []condition.Condition `json:"conditions,omitempty"`
+
+	FailedNotifications map[string]string `json:"failed_notifications,omitempty"` // the error, by channel
+	CertificateProblem  string            `json:"certificate_problem,omitempty"`  // why ACME fails
+	SignInProblem       string            `json:"sign_in_problem,omitempty"`      // why nobody can sign in at the node
+	FilesProblem        string            `json:"files_problem,omitempty"`        // why it can't store files
+	DatabaseProblem     string            `json:"database_problem,omitempty"`     // why its database isn't the log's
+	DatabaseError       string            `json:"database_error,omitempty"`       // why it can't reach its database
+	RestartProblem      string            `json:"restart_problem,omitempty"`      // why a restart would fail
+	StuckLinks          map[string]string `json:"stuck_links,omitempty"`          // the error, by region
+	GossipProblems      []string          `json:"gossip_problems,omitempty"`
+	SendHookProblem     string            `json:"send_hook_problem,omitempty"` // set while the hook is failing
+	PendingSettings     []string          `json:"pending_settings,omitempty"`  // reloaded, but they need a restart
+	UncoveredNames      []string          `json:"uncovered_names,omitempty"`   // not in its certificate
+	FailingProbes       map[string]string `json:"failing_probes,omitempty"`    // the error, by region
+	RemovedCallers      []string          `json:"removed_callers,omitempty"`   // removed regions that still contact it
 
 	// Settings is what Sources.Settings returns. A status lists only the differences.
 	Settings map[string]string `json:"-"`
@@ -188,6 +192,7 @@ func (n *Node) setStatus(answer *reportpb.Node) {
 	n.Why = answer.GetNotReady()
 	n.Sessions = int(answer.GetSessions())
 	n.NoVote = answer.GetNoVote()
+	n.Conditions = decodeConditions(answer.GetConditions())
 	n.SignInProblem = answer.GetSignInProblem()
 	n.FilesProblem = answer.GetFilesProblem()
 	n.DatabaseProblem = answer.GetDatabaseProblem()

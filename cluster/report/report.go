@@ -23,6 +23,7 @@ import (
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/condition"
 	"github.com/parley-chat/parley/internal/util/fanout"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/commitlog"
@@ -67,8 +68,6 @@ type Sources struct {
 	Backfills func(ctx context.Context, shard int) history.Backfills
 	// OutsideZone is replicas.Replicas.Outside. It may be nil.
 	OutsideZone func(ctx context.Context, shard int) (first []replicas.Copy, count int)
-	// StuckLinks returns the errors that keep the node from reading other regions, by region. It may be nil.
-	StuckLinks func() map[string]error
 	// Exports returns each export target's backlog for a shard that this node leads. It may be nil.
 	Exports func(ctx context.Context, shard int) []export.Backlog
 	// Search returns the status of the search indexes on this node, if there are any. It may be nil.
@@ -86,41 +85,21 @@ type Sources struct {
 	// Misrouted returns the networks whose clients are clearly nearer to another region, in descending order of client
 	// count. It may be nil.
 	Misrouted func() []MisroutedNetwork
-	// FailedNotifications returns the reason for each notification channel that is failing. It may be nil.
-	FailedNotifications func() map[string]string
-	// CertificateProblem returns why the node can't get its certificate by ACME, or nil. It may be nil.
-	CertificateProblem func() error
-	// RestartProblem returns why the node would not come back up after a restart, or nil. It may be nil.
-	RestartProblem func() error
-	// FilesProblem returns why the node can't write to its file storage, or nil. It may be nil.
-	FilesProblem func() error
-	// DatabaseProblem returns why the node's database isn't that of the commit log, or nil. It may be nil.
-	DatabaseProblem func() error
-	// DatabaseError returns why the node can't reach its database, or nil. It may be nil.
-	DatabaseError func() error
-	// SendHook returns whether the node has a send hook, and its problem if it is failing. It may be nil.
-	SendHook func() (hasHook bool, problem string)
+	// HasSendHook reports whether the node has a send hook. It may be nil.
+	HasSendHook func() bool
 	// Settings returns the settings that nodes must agree on. It may be nil.
 	Settings func() map[string]string
-	// PendingSettings returns the settings that a reload has changed, but that need a restart. It may be nil.
-	PendingSettings func() []string
-	// UncoveredNames returns the host names that clients use, but the certificate in edge.tls lacks. It may be nil.
-	UncoveredNames func() []string
-	// FailingProbes returns why the node's probes fail, by region. It may be nil.
-	FailingProbes func() map[string]error
-	// RemovedCallers returns the regions that were removed, but have recently greeted the node. It may be nil.
-	RemovedCallers func() []string
 	// Clients returns how many clients depend on the node, and how many have since it started. It may be nil.
 	Clients func() (present int, arrivals uint64)
 	// Memory returns the node's use of memory. It may be nil.
 	Memory func() Memory
 	// RecentCrashes returns how often the node has crashed within CrashWindow. It may be nil.
 	RecentCrashes func() int
-	// SignInProblem returns why nobody can sign in at the node, or nil. It may be nil.
-	SignInProblem func() error
 	Now           func() time.Time // nil means time.Now
 	// Conn connects to another node.
 	Conn func(node string) (grpc.ClientConnInterface, error)
+
+	conditions []condition.Source // see Watch
 }
 
 // Reporter reports the status of this node, and collects the status of the others.
@@ -170,7 +149,9 @@ func (r *Reporter) Tell(ctx context.Context, _ *reportpb.TellRequest) (*reportpb
 		ctx, cancel := context.WithTimeout(context.Background(), statusTimeout)
 		defer cancel()
 		n := sources.status(ctx)
-		n.GossipProblems = r.members.Problems()
+		for _, c := range r.Conditions() { // last, because they have their own deadlines
+			addCondition(n, c)
+		}
 		return n, nil
 	})
 
@@ -202,50 +183,16 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 	if sources.RecentCrashes != nil {
 		n.RecentCrashes = uint32(sources.RecentCrashes())
 	}
-	if sources.StuckLinks != nil {
-		n.StuckLinks = encodeTexts(describeErrors(sources.StuckLinks()))
-	}
-	if sources.FailingProbes != nil {
-		n.FailingProbes = encodeTexts(describeErrors(sources.FailingProbes()))
-	}
 	if sources.Clients != nil {
 		present, arrivals := sources.Clients()
 		n.Clients = uint32(present)
 		n.Arrivals = arrivals
 	}
-	n.PendingSettings = namesOf(sources.PendingSettings)
-	n.UncoveredNames = namesOf(sources.UncoveredNames)
-	n.RemovedCallers = namesOf(sources.RemovedCallers)
 	if sources.Misrouted != nil {
 		n.Misrouted = encodeMisrouted(sources.Misrouted())
 	}
-
-	if sources.FailedNotifications != nil {
-		failed := sources.FailedNotifications()
-		for _, way := range slices.Sorted(maps.Keys(failed)) {
-			n.FailedNotifications = append(n.FailedNotifications, &reportpb.FailedNotifications{
-				Way:   way,
-				Error: failed[way],
-			})
-		}
-	}
-	if sources.CertificateProblem != nil {
-		if err := sources.CertificateProblem(); err != nil {
-			n.CertificateProblem = err.Error()
-		}
-	}
-	n.DatabaseProblem = describeProblem(sources.DatabaseProblem)
-	n.DatabaseError = describeProblem(sources.DatabaseError)
-	n.FilesProblem = describeProblem(sources.FilesProblem)
-	if sources.SignInProblem != nil {
-		if err := sources.SignInProblem(); err != nil {
-			n.SignInProblem = err.Error()
-		}
-	}
-	if sources.SendHook != nil {
-		hasHook, problem := sources.SendHook()
-		n.HasSendHook = &hasHook
-		n.SendHookProblem = problem
+	if sources.HasSendHook != nil {
+		n.HasSendHook = new(sources.HasSendHook())
 	}
 	if sources.Settings != nil {
 		n.Settings = encodeTexts(sources.Settings())
@@ -327,11 +274,6 @@ func (sources *Sources) status(ctx context.Context) *reportpb.Node {
 		n.Shards[i] = shard
 	}
 
-	if sources.RestartProblem != nil { // last, because it has its own deadline
-		if err := sources.RestartProblem(); err != nil {
-			n.RestartProblem = escape.Line(strings.ReplaceAll(strings.ToValidUTF8(err.Error(), "?"), "\n", "; "))
-		}
-	}
 	return n
 }
 
@@ -628,23 +570,4 @@ func mostComplete(last map[string]commitlog.Position) (names []string) {
 		}
 	}
 	return names
-}
-
-// describeProblem returns the error of a source as one line, or "" if it has none. The source may be nil.
-func describeProblem(source func() error) string {
-	if source == nil {
-		return ""
-	}
-	if err := source(); err != nil {
-		return escape.Line(strings.ToValidUTF8(err.Error(), "?"))
-	}
-	return ""
-}
-
-// namesOf returns the result of a source, which may be nil.
-func namesOf(source func() []string) []string {
-	if source == nil {
-		return nil
-	}
-	return source()
 }

@@ -8,6 +8,7 @@
 //	clock/clocktest      runs tests in virtual time
 //	coded                the error with which the server refuses a request
 //	coded/codedpb        its form between nodes
+//	condition            what needs an operator's attention
 //	cpu                  measures the load on the processors
 //	fanout               asks several regions, shards or nodes in parallel
 //	knob                 lets the simulation lower internal limits

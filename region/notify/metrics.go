@@ -109,14 +109,14 @@ func (n *Notifier) observe(w way, err error) {
 }
 
 // Failures returns the latest error of each channel on which this node's recent notifications have all failed.
-func (n *Notifier) Failures() map[string]string {
+func (n *Notifier) Failures() map[string]error {
 	n.health.mu.Lock()
 	defer n.health.mu.Unlock()
 
-	all := make(map[string]string)
+	all := make(map[string]error)
 	for w, count := range n.health.failures {
 		if count >= maxFailures {
-			all[string(w)] = n.health.latest[w].Error()
+			all[string(w)] = n.health.latest[w]
 		}
 	}
 	return all

@@ -17,6 +17,7 @@ import (
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/transfer/importer"
 	"github.com/parley-chat/parley/internal/transport/wan"
+	"github.com/parley-chat/parley/internal/util/condition"
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/keyring"
@@ -47,8 +48,8 @@ type Backend struct {
 
 	// Settings returns config.Config.Shared for the configuration in use.
 	Settings func() map[string]string
-	// Problems interprets the status of a region.
-	Problems func(*Status) []Problem
+	// Conditions interprets the status of a region.
+	Conditions func(*Status) []condition.Condition
 	// LinkWarning returns why a link to this node would not open now, or "". It may be nil.
 	LinkWarning func() string
 	// CheckGate returns an error unless a status allows the next restart.

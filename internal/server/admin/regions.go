@@ -42,7 +42,10 @@ func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ e
 		if a.Err != nil {
 			summary.Error = a.Err.Error()
 		} else {
-			summary.Status, summary.Problems = &a.Value, append(summary.Problems, b.Problems(&a.Value)...)
+			summary.Status = &a.Value
+			for _, c := range b.Conditions(&a.Value) { // a region of 1.3.0 doesn't list them
+				summary.Problems = append(summary.Problems, Problem{Where: c.Subject, What: c.Text})
+			}
 		}
 		list.Regions = append(list.Regions, summary)
 	}

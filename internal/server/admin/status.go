@@ -10,6 +10,7 @@ import (
 
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/slo"
+	"github.com/parley-chat/parley/internal/util/condition"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
@@ -25,6 +26,9 @@ type Status struct {
 	Name  string `json:"region"`
 	Asked string `json:"node"`
 	report.Region
+	// Conditions is what parley status lists under ATTENTION. It follows from the other fields.
+	Conditions []condition.Condition `json:"conditions,omitempty"`
+
 	ConfiguredVoters int                    `json:"founders,omitempty"` // the number of voters in log.voters
 	Links            []LinkStatus           `json:"links"`
 	Standby          *homes.StandbyProgress `json:"standby,omitempty"` // nil without a standby
@@ -131,12 +135,21 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 	return call[Status](ctx, c, statusRoute, struct{}{})
 }
 
-// status runs its queries in parallel, because each of them may take until the timeout.
-func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
+func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) { return b.Status(ctx), nil }
+
+// Status returns the state of the region. It takes at most StatusTimeout.
+func (b *Backend) Status(ctx context.Context) Status {
+	s := b.collectStatus(ctx)
+	s.Conditions = b.Conditions(&s)
+	return s
+}
+
+// collectStatus runs its queries in parallel, because each of them may take until the timeout.
+func (b *Backend) collectStatus(ctx context.Context) Status {
 	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
 	defer cancel()
 	if b.Region == nil { // the node is starting
-		return Status{Name: b.RegionName, Asked: b.Node, Region: b.Report.Region(ctx), Links: []LinkStatus{}}, nil
+		return Status{Name: b.RegionName, Asked: b.Node, Region: b.Report.Region(ctx), Links: []LinkStatus{}}
 	}
 	s := Status{Name: b.RegionName, Asked: b.Node, ConfiguredVoters: b.ConfiguredVoters}
 	var queries sync.WaitGroup
@@ -175,7 +188,7 @@ func (b *Backend) status(ctx context.Context, _ struct{}) (Status, error) {
 	s.Unlinked = b.Region.Peers.Absentees()
 	b.describeService(&s)
 	s.Differences = s.CompareSettings()
-	return s, nil
+	return s
 }
 
 // describeService sets the fields that say which regions are out of service, and who serves their users.
@@ -268,7 +281,7 @@ func (b *Backend) askStandbyForLack(ctx context.Context) *history.Lack {
 
 // StartingHandler serves the API of a node that is waiting for each shard to have a leader, and passes all requests
 // but Status and Debug to next. The status shows which voters are missing, and which of the others has the most
-// complete log. It uses only b.Node, b.RegionName, b.Report and b.Nodes.
+// complete log. It uses only b.Node, b.RegionName, b.Report, b.Nodes and b.Conditions.
 func StartingHandler(b *Backend, next http.Handler) http.Handler {
 	mux := http.NewServeMux()
 	mux.Handle("/", next)

@@ -61,7 +61,7 @@ func (n *Node) adminBackend() *admin.Backend {
 		Keys:             n.keyring,
 		WAN:              n.dev.WAN,
 		Settings:         n.sharedSettings,
-		Problems:         problemsOf,
+		Conditions:       status.Conditions,
 		CheckGate:        status.CheckRestartable,
 		IsRunning:        n.isRunning,
 		Now:              n.cluster.Time,
@@ -78,13 +78,6 @@ func (n *Node) newInventory() *inventory.Inventory {
 		Storage:  func() []storage.Place { return n.storage.Load().places },
 		Zones:    func() []string { return n.storage.Load().zoneNames() },
 	})
-}
-
-func problemsOf(s *admin.Status) (all []admin.Problem) {
-	for _, p := range status.Problems(s) {
-		all = append(all, admin.Problem(p))
-	}
-	return all
 }
 
 // reloadAdmin applies new credentials and host names.

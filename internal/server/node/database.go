@@ -42,8 +42,8 @@ func databasePart(n *Node) part {
 		},
 		status: func(s *report.Sources) {
 			s.Backlog = n.database.Backlog
-			s.DatabaseProblem = n.database.Mismatch
-			s.DatabaseError = n.database.Failure
+			s.Watch(report.WrongDatabase.While(n.database.Mismatch))
+			s.Watch(report.DatabaseUnreachable.While(n.database.Failure))
 		},
 		close: func() error { return n.database.Close() },
 	}

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -68,7 +69,8 @@ func edgePart(n *Node) part {
 			s.Self = n.edge
 			s.Clients = n.edge.Clients
 			s.Misrouted = n.misrouted
-			s.SendHook = n.sendHookStatus
+			s.HasSendHook = func() bool { return n.edge.SendHook() != nil }
+			s.Watch(report.SendHookFails.While(n.checkSendHook))
 		},
 		run: func(ctx context.Context) {
 			n.edge.RecordSeen(ctx, homes.Day(n.cfg.Homes.Period), n.admin.Follower().CountsVisits)
@@ -121,13 +123,16 @@ func readSendHook(c *config.Config) (*edge.SendHook, error) {
 	return hook, nil
 }
 
-// sendHookStatus returns whether the node has a send hook, and its problem if it is failing.
-func (n *Node) sendHookStatus() (hasHook bool, problem string) {
+// checkSendHook returns the effect and the cause if the node's send hook is failing.
+func (n *Node) checkSendHook() error {
 	hook := n.edge.SendHook()
 	if hook == nil {
-		return false, ""
+		return nil
 	}
-	return true, hook.Problem()
+	if problem := hook.Problem(); problem != "" {
+		return errors.New(problem)
+	}
+	return nil
 }
 
 // clientHandler returns the handler for the edge listener, with the web client.

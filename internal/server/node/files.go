@@ -67,7 +67,7 @@ func filesPart(n *Node) part {
 			rotation = n.keyring.Track("files", 1)
 			return n.checkFileStorage(ctx)
 		},
-		status: func(s *report.Sources) { s.FilesProblem = n.fileStorageProblem },
+		status: func(s *report.Sources) { s.Watch(report.CannotStoreFiles.While(n.fileStorageProblem)) },
 		run: func(ctx context.Context) {
 			var watching sync.WaitGroup
 			watching.Go(func() { n.watchFileStorage(ctx) })

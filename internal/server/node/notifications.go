@@ -30,7 +30,7 @@ func notificationsPart(n *Node) part {
 			n.metrics.register(n.notifier)
 			return nil
 		},
-		status: func(s *report.Sources) { s.FailedNotifications = n.notifier.Failures },
+		status: func(s *report.Sources) { s.Watch(report.NotificationsFail.ForEach(n.notifier.Failures)) },
 		run:    func(ctx context.Context) { n.notifier.Run(ctx, n.waitForLeadership) },
 	}
 }

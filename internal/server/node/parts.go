@@ -47,6 +47,7 @@ var parts = []func(*Node) part{
 	probesPart,
 	followPart,
 	targetsPart,
+	conditionsPart,
 }
 
 // part is a feature of a node. All hooks are optional, so a feature that is turned off is the zero part. State that no

@@ -29,7 +29,7 @@ func probesPart(n *Node) part {
 			monitor.SetSettings(n.probeSettings(n.cfg, n.loaded))
 			return nil
 		},
-		status: func(s *report.Sources) { s.FailingProbes = monitor.Failing },
+		status: func(s *report.Sources) { s.Watch(report.ProbesFail.ForEach(monitor.Failing)) },
 		run: func(ctx context.Context) {
 			shard.LeadershipFunc(n.cluster.WaitLeadership).RunWhileLeader(ctx, 0, monitor.Run)
 		},

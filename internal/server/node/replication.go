@@ -31,8 +31,8 @@ func replicationPart(n *Node) part {
 			return nil
 		},
 		status: func(s *report.Sources) {
-			s.StuckLinks = n.links.Stuck
-			s.RemovedCallers = service.RemovedCallers
+			s.Watch(report.LinkIsStuck.ForEach(n.links.Stuck))
+			s.Watch(report.RemovedRegionsRun.Listing(service.RemovedCallers))
 		},
 		run: func(ctx context.Context) { n.links.WatchLostRegions(ctx) },
 	}

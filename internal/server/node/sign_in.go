@@ -36,7 +36,7 @@ func signInPart(n *Node) part {
 			}
 			return nil
 		},
-		status: func(s *report.Sources) { s.SignInProblem = n.edge.SignInProblem },
+		status: func(s *report.Sources) { s.Watch(report.SignInFails.While(n.edge.SignInProblem)) },
 		run: func(ctx context.Context) {
 			if issuer := n.edge.IssuerURL(); issuer != "" {
 				_ = retry.Until(ctx, func() (bool, error) { // only a shutdown ends it early

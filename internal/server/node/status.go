@@ -9,16 +9,18 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/hosting"
+	"github.com/parley-chat/parley/internal/server/status"
 )
 
 // publishStartingStatus makes parley status and debug work while the node waits for each shard to have a leader.
 func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 	n.report.SetSources(n.coreStatus(c))
 	backend := &admin.Backend{
-		Host:   hosting.Host{RegionName: n.cfg.Region},
-		Node:   n.cfg.Node,
-		Report: n.report,
-		Nodes:  n.nodeCalls,
+		Host:       hosting.Host{RegionName: n.cfg.Region},
+		Node:       n.cfg.Node,
+		Report:     n.report,
+		Nodes:      n.nodeCalls,
+		Conditions: status.Conditions,
 	}
 	n.nodeCalls.SetBackend(backend, c.Conn)
 	n.http.admin.set(admin.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
@@ -27,10 +29,10 @@ func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 // publishStatus sets what a started node reports for parley status.
 func (n *Node) publishStatus() {
 	sources := n.coreStatus(n.cluster)
-	sources.RestartProblem = n.checkRestart
 	sources.Settings = n.sharedSettings
-	sources.PendingSettings = n.pendingSettings
-	sources.UncoveredNames = n.uncoveredNames
+	sources.Watch(report.RestartFails.While(n.checkRestart))
+	sources.Watch(report.SettingsArePending.Listing(n.pendingSettings))
+	sources.Watch(report.NamesAreUncovered.Listing(n.uncoveredNames))
 	for _, p := range n.parts {
 		if p.status != nil {
 			p.status(&sources)
@@ -51,18 +53,19 @@ func (n *Node) setInUse(c *config.Config) {
 
 // coreStatus returns what a node reports before its parts have started.
 func (n *Node) coreStatus(c *cluster.Cluster) report.Sources {
-	return report.Sources{
-		Self:               startingNode{},
-		Shards:             c.LocalShards,
-		DiskSpeed:          c.DiskSpeed,
-		Damage:             c.Damage,
-		Placement:          c.Placement,
-		Certificates:       n.loaded.certificateValidities,
-		CertificateProblem: n.loaded.acme.Problem,
-		RecentCrashes:      n.recentCrashes,
-		Now:                n.now,
-		Conn:               c.Conn,
+	sources := report.Sources{
+		Self:          startingNode{},
+		Shards:        c.LocalShards,
+		DiskSpeed:     c.DiskSpeed,
+		Damage:        c.Damage,
+		Placement:     c.Placement,
+		Certificates:  n.loaded.certificateValidities,
+		RecentCrashes: n.recentCrashes,
+		Now:           n.now,
+		Conn:          c.Conn,
 	}
+	sources.Watch(report.ACMEFails.While(n.loaded.acme.Problem))
+	return sources
 }
 
 // startingNode is the report.Self of a node that has no edge yet.

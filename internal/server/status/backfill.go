@@ -38,10 +38,10 @@ func printBackfill(w io.Writer, s *admin.Status) {
 
 func (l *problemList) addBackfill(s *admin.Status) {
 	if why := sumBackfills(s).Why; why != "" {
-		l.add("backfill", "older messages are still read from other regions%s", because(why))
+		l.add("backfill", "backfill", "older messages are still read from other regions%s", because(why))
 	}
 	if lack := s.StandbyLacks; lack != nil && lack.Why != "" {
-		l.add(s.Standby.Region, "this standby %s, which may be unavailable in a failover%s",
+		l.add("backfill", s.Standby.Region, "this standby %s, which may be unavailable in a failover%s",
 			describeLack(lack), because(lack.Why))
 	}
 }

@@ -107,29 +107,29 @@ func sumBacklogs(shards []report.Shard) []report.Shard {
 // RegionProblems returns the problems of all regions. With many regions, it merges those that are alike.
 func RegionProblems(regions []admin.RegionSummary) []Problem {
 	isCompact := len(regions) > maxFewRegions
-	var l problemList
+	var all []Problem
 	var names []string
 	for _, r := range regions {
 		names = append(names, r.Region)
 		if r.Error != "" {
-			l.add(r.Region, "no response: %s", r.Error)
+			all = append(all, Problem{r.Region, "no response: " + r.Error})
 		}
 
 		if isCompact && r.Status != nil {
 			for _, p := range mergedProblems(r.Status) {
-				l.add(r.Region, "%s: %s", p.Where, p.What)
+				all = append(all, Problem{r.Region, p.Where + ": " + p.What})
 			}
 			continue
 		}
 		for _, p := range r.Problems {
-			l.add(r.Region, "%s: %s", p.Where, p.What)
+			all = append(all, Problem{r.Region, p.Where + ": " + p.What})
 		}
 	}
 
 	if isCompact {
-		return merge(l, "regions", names)
+		return merge(all, "regions", names)
 	}
-	return l
+	return all
 }
 
 // merge replaces a problem that several places of one kind have with a single entry, where the first one was.

@@ -19,8 +19,9 @@ func (l *problemList) addConfiguration(s *admin.Status) {
 	}
 	for _, link := range s.Links {
 		if link.OneSided {
-			l.add(link.Region, "the link is one-sided, so that region gets nothing from %s, and can't serve its "+
-				"users: add %[1]s to links there, and reload its nodes", s.Name)
+			l.add("configuration", link.Region,
+				"the link is one-sided, so that region gets nothing from %s, and can't serve its "+
+					"users: add %[1]s to links there, and reload its nodes", s.Name)
 		}
 	}
 
@@ -29,16 +30,19 @@ func (l *problemList) addConfiguration(s *admin.Status) {
 	}
 
 	if s.LacksDatabase {
-		l.add(s.Asked, "store.url is not set, but the region's older messages are in a database, so reading them "+
-			"fails and moves wait: set it again, and restart the nodes. If that database is gone, set it to an empty "+
-			"one, and then run parley admin adopt-database")
+		l.add("configuration", s.Asked,
+			"store.url is not set, but the region's older messages are in a database, so reading them "+
+				"fails and moves wait: set it again, and restart the nodes. If that database is gone, set it to an "+
+				"empty one, and then run parley admin adopt-database")
 	}
 	if s.DatabaseIsBehind {
-		l.add(s.Asked, "its database is an earlier copy, so old messages may be unavailable: after a restore, wait "+
-			"for the region to update it. Otherwise, give this node the store.url of the others")
+		l.add("configuration", s.Asked,
+			"its database is an earlier copy, so old messages may be unavailable: after a restore, wait "+
+				"for the region to update it. Otherwise, give this node the store.url of the others")
 	}
 	if s.PendingMigrations > 0 {
-		l.add("database", "migrations that have not run: %d. Run parley store migrate with the binary of %s",
+		l.add("migrations", "database",
+			"migrations that have not run: %d. Run parley store migrate with the binary of %s",
 			s.PendingMigrations, s.Asked)
 	}
 }
@@ -48,19 +52,23 @@ func (l *problemList) addUnlinked(s *admin.Status, a peers.Absentee) {
 	confirm := peers.RemovalCommand(a.Region, s.Name)
 	switch {
 	case a.WasRemoved:
-		l.add(a.Region, "was removed, but is running: stop its nodes. If it is a new region, "+relink)
+		l.add("configuration", a.Region, "was removed, but is running: stop its nodes. If it is a new region, "+relink)
 	case a.IsRunning:
-		l.add(a.Region, "the link is one-sided: it links %s, but its users and messages are unavailable here "+
-			"until you "+relink, s.Name)
+		l.add("configuration", a.Region,
+			"the link is one-sided: it links %s, but its users and messages are unavailable here "+
+				"until you "+relink, s.Name)
 	case len(a.LinkedBy) > 0:
-		l.add(a.Region, "is linked in %s, but its users and messages are unavailable here until you "+relink,
+		l.add("configuration", a.Region,
+			"is linked in %s, but its users and messages are unavailable here until you "+relink,
 			someOf(a.LinkedBy))
 	case a.IsListed:
-		l.add(a.Region, "was never removed, so its users and messages are unavailable until you "+relink+
-			". If it is gone for good, run %s", confirm)
+		l.add("configuration", a.Region,
+			"was never removed, so its users and messages are unavailable until you "+relink+
+				". If it is gone for good, run %s", confirm)
 	default:
-		l.add(a.Region, "is not linked, and no removal is recorded. If it is gone for good, confirm that with %s. "+
-			"Otherwise, "+relink, confirm)
+		l.add("configuration", a.Region,
+			"is not linked, and no removal is recorded. If it is gone for good, confirm that with %s. "+
+				"Otherwise, "+relink, confirm)
 	}
 }
 
@@ -87,7 +95,7 @@ func (l *problemList) addDifference(d admin.Difference) {
 			what = effect + ". " + what
 		}
 		for _, name := range v.On {
-			l.add(name, "%s%s", escape.Line(what), because(remedies[config.ScopeOf(d.Setting)]))
+			l.add("configuration", name, "%s%s", escape.Line(what), because(remedies[config.ScopeOf(d.Setting)]))
 		}
 	}
 }

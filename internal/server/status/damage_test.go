@@ -14,5 +14,5 @@ func TestStatusAsksForTheDataOfDamagedVoters(t *testing.T) {
 	s.Nodes = []report.Node{{Name: "n1", Damaged: true}}
 	var l problemList
 	l.addShard(s, report.Shard{Voters: []report.Voter{{Name: "n1"}}, MostComplete: []string{"n3"}})
-	require.Contains(t, l[0].What, "including the damaged ones")
+	require.Contains(t, l.problems()[0].What, "including the damaged ones")
 }

@@ -59,18 +59,19 @@ func (l *problemList) addEncryption(e *report.Encryption) {
 	}
 
 	if e.Waiting != "" {
-		l.add("encryption", "%s", e.Waiting)
+		l.add("encryption", "encryption", "%s", e.Waiting)
 	}
 	for _, key := range e.Keys {
 		for _, node := range key.MissingOn {
-			l.add(node, "encryption key %s is missing: add it to encryption.key_file and send SIGHUP to the node",
+			l.add("encryption", node,
+				"encryption key %s is missing: add it to encryption.key_file and send SIGHUP to the node",
 				key.ID)
 		}
 	}
 
 	for _, s := range e.Stores {
 		if s.Why != "" {
-			l.add("encryption", "cannot finish rotating the %s, and will retry: %s", s.Name, s.Why)
+			l.add("encryption", "encryption", "cannot finish rotating the %s, and will retry: %s", s.Name, s.Why)
 		}
 	}
 }

@@ -33,8 +33,8 @@ func TestEncryptionShowsProgressAndProblems(t *testing.T) {
 
 	var l problemList
 	l.addEncryption(e)
-	assert.Equal(t, problemList{
+	assert.Equal(t, []Problem{
 		{"b", "encryption key 00000002 is missing: add it to encryption.key_file and send SIGHUP to the node"},
 		{"encryption", "cannot finish rotating the files, and will retry: timeout"},
-	}, l)
+	}, l.problems())
 }

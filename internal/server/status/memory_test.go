@@ -13,5 +13,5 @@ func TestStatusNamesANodeThatIsLowOnMemory(t *testing.T) {
 	l.addNode(report.Node{Name: "old", Ready: true})
 	l.addNode(report.Node{Name: "fine", Ready: true, Memory: &report.Memory{Live: 700 << 20, Limit: 921 << 20}})
 	l.addNode(report.Node{Name: "low", Ready: true, Memory: &report.Memory{Live: 800 << 20, Limit: 921 << 20}})
-	require.Equal(t, problemList{{"low", "is low on memory, with 800 MiB of 921 MiB in use: add memory or nodes"}}, l)
+	require.Equal(t, []Problem{{"low", "is low on memory, with 800 MiB of 921 MiB in use: add memory or nodes"}}, l.problems())
 }

@@ -19,11 +19,13 @@ func (l *problemList) addOlderRegions(s *admin.Status) {
 		switch {
 		case link.IsDown():
 		case link.IsOlder:
-			l.add(link.Region, "runs an older version (%s), so new features may be unavailable in all regions: "+
-				"upgrade its nodes", version.Short(link.Version))
+			l.add("upgrade", link.Region,
+				"runs an older version (%s), so new features may be unavailable in all regions: "+
+					"upgrade its nodes", version.Short(link.Version))
 		case link.EntryVersion != 0 && link.EntryVersion < own:
-			l.add(link.Region, "uses entry version %d while %s uses %d, so new features may be unavailable in all "+
-				"regions: once its nodes are upgraded, run parley admin finalize-upgrade there",
+			l.add("upgrade", link.Region,
+				"uses entry version %d while %s uses %d, so new features may be unavailable in all "+
+					"regions: once its nodes are upgraded, run parley admin finalize-upgrade there",
 				link.EntryVersion, s.Name, own)
 		}
 	}

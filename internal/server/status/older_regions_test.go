@@ -28,6 +28,6 @@ func TestOnlyARegionThatIsBehindIsListedAsOlder(t *testing.T) {
 
 		var l problemList
 		l.addOlderRegions(s)
-		require.Regexp(t, c.want, fmt.Sprint(l), name)
+		require.Regexp(t, c.want, fmt.Sprint(l.problems()), name)
 	}
 }

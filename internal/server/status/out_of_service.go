@@ -1,12 +1,10 @@
 package status
 
 import (
-	"slices"
 	"time"
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/text/escape"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 // addDrains adds the drained regions, so that none is forgotten.
@@ -20,30 +18,21 @@ func (l *problemList) addDrains(s *admin.Status) {
 			effect = " " + s.ServedBy + " serves its users."
 		}
 
-		l.add(d.Region, "drained by %s at %s UTC%s.%s To put it back, run parley admin drain --region %s --undo",
+		l.add("drain", d.Region,
+			"drained by %s at %s UTC%s.%s To put it back, run parley admin drain --region %s --undo",
 			escape.Line(d.By), d.Since.Format(time.DateTime), because(escape.Line(d.Reason)), effect, d.Region)
 	}
 }
 
-// ownRemoval returns the problem of a region whose commit log was removed as lost.
-func ownRemoval(s *admin.Status) Problem { return Problem{s.Name, shard.ErrRemoved.Error()} }
-
 // addRemoved adds the regions that were removed, but are still there.
 func (l *problemList) addRemoved(s *admin.Status) {
 	for _, name := range s.Retired {
-		l.add(name, "was removed, so it only relays clients: stop its nodes, and remove it from links. To keep it, "+
-			"run parley admin rehome --from %s --to %[1]s there", name)
+		l.add("removed_region", name,
+			"was removed, so it only relays clients: stop its nodes, and remove it from links. To keep it, "+
+				"run parley admin rehome --from %s --to %[1]s there", name)
 		if s.Standby != nil && s.Standby.Region == name {
-			l.add(name, "can't be the standby, because it was removed: change standby, and restart the nodes")
+			l.add("removed_region", name,
+				"can't be the standby, because it was removed: change standby, and restart the nodes")
 		}
-	}
-
-	var running []string
-	for _, n := range s.Nodes {
-		running = append(running, n.RemovedCallers...)
-	}
-	slices.Sort(running)
-	for _, name := range slices.Compact(running) {
-		l.add(name, "was removed as lost, but its former nodes are running: stop them")
 	}
 }

@@ -16,14 +16,14 @@ func (l *problemList) addOutsideZone(s *admin.Status) {
 		all += shard.OutsideZone.Rooms
 		for _, c := range shard.OutsideZone.First {
 			if named < maxOutsideZone {
-				l.add("zone "+c.Zone, "room %s is stored outside its zone, and is %s", c.Room, c.Kept)
+				l.add("residency", "zone "+c.Zone, "room %s is stored outside its zone, and is %s", c.Room, c.Kept)
 				named++
 			}
 		}
 	}
 
 	if all > 0 {
-		l.add(s.Name, "rooms stored outside their zone: %d. Deleted messages stay in these copies. "+
+		l.add("residency", s.Name, "rooms stored outside their zone: %d. Deleted messages stay in these copies. "+
 			"If that is a mistake, correct zones. Otherwise run parley admin drop-replicas", all)
 	}
 }

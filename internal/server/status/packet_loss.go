@@ -31,11 +31,12 @@ func (l *problemList) addNodeLoss(s *admin.Status) {
 	const lost = "up to %.0f%% of the packets %s are lost, so messages are slow: check %s"
 	switch len(nodes) {
 	case 0:
-		l.add(s.Name, lost, percent, "between its nodes", "the region's network")
+		l.add("packet_loss", s.Name, lost, percent, "between its nodes", "the region's network")
 	case 1:
-		l.add(nodes[0], lost, percent, "to or from this node", "its network interface and its host")
+		l.add("packet_loss", nodes[0], lost, percent, "to or from this node", "its network interface and its host")
 	default:
-		l.add(nodes[0], lost, percent, "between this node and "+nodes[1], "both nodes' network interfaces")
+		l.add("packet_loss", nodes[0],
+			lost, percent, "between this node and "+nodes[1], "both nodes' network interfaces")
 	}
 }
 
@@ -75,12 +76,12 @@ func (l *problemList) addLinkLoss(s *admin.Status, link admin.LinkStatus) (expla
 
 	if percent > 0 {
 		slices.Sort(senders)
-		l.add(link.Region, "the direct link loses up to %.0f%% of the packets from %s: "+
+		l.add("packet_loss", link.Region, "the direct link loses up to %.0f%% of the packets from %s: "+
 			"check the path for faults, rate limits and overload", percent, strings.Join(senders, ", "))
 	}
 	if len(withoutBBR) > 0 {
 		slices.Sort(withoutBBR)
-		l.add(link.Region, "BBR is unavailable on %s, so packet loss makes the link much slower: "+
+		l.add("packet_loss", link.Region, "BBR is unavailable on %s, so packet loss makes the link much slower: "+
 			"run modprobe tcp_bbr there, and restart Parley", strings.Join(withoutBBR, ", "))
 	}
 	return explainsCongestion

@@ -22,8 +22,8 @@ func TestPacketLossIsBlamedOnWhatItsPathsShare(t *testing.T) {
 		var l problemList
 		l.addNodeLoss(s)
 		require.Len(t, l, 1)
-		require.Equal(t, step.where, l[0].Where)
-		require.Contains(t, l[0].What, "10% of the packets "+step.what)
+		require.Equal(t, step.where, l.problems()[0].Where)
+		require.Contains(t, l.problems()[0].What, "10% of the packets "+step.what)
 	}
 }
 
@@ -39,7 +39,7 @@ func TestLossyLinkNeedsBBRAndNotBandwidth(t *testing.T) {
 	l.addLinks(s)
 	want := []string{"^bb .* loses up to 2%", "^bb BBR is unavailable on aa-1, bb-1,", "^cc .* loses up to 5% of the packets from aa-1:", "^dd .* add bandwidth"}
 	require.Len(t, l, len(want))
-	for i, p := range l {
+	for i, p := range l.problems() {
 		require.Regexp(t, want[i], p.Where+" "+p.What)
 	}
 }
@@ -67,6 +67,6 @@ func TestOutgoingLossExplainsCongestionOnlyAtASenderWithoutBBR(t *testing.T) {
 
 		var l problemList
 		l.addLinks(s)
-		require.Equal(t, c.needsBandwidth, strings.Contains(fmt.Sprint(l), "add bandwidth"), "%+v", c)
+		require.Equal(t, c.needsBandwidth, strings.Contains(fmt.Sprint(l.problems()), "add bandwidth"), "%+v", c)
 	}
 }

@@ -63,16 +63,17 @@ func (l *problemList) addPlacement(s *admin.Status) {
 
 	for _, what := range slices.Sorted(maps.Keys(lacking)) {
 		if numbers := lacking[what]; len(numbers) == 1 {
-			l.add("shard "+numbers[0], "under-replicated: %s", what)
+			l.add("under_replicated", "shard "+numbers[0], "under-replicated: %s", what)
 		} else {
-			l.add("shards", "%s are under-replicated: %s", strings.Join(numbers, ", "), what)
+			l.add("under_replicated", "shards", "%s are under-replicated: %s", strings.Join(numbers, ", "), what)
 		}
 	}
 
 	for _, v := range p.Voters {
 		if v.Leaving && v.Shards > 0 && p.RemainingMoves == 0 {
-			l.add(v.Name, "cannot leave: each of its shards needs a majority, and another voter that is up and has "+
-				"disk space. Start or add a voter")
+			l.add("voters", v.Name,
+				"cannot leave: each of its shards needs a majority, and another voter that is up and has "+
+					"disk space. Start or add a voter")
 		}
 	}
 }

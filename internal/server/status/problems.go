@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -13,6 +12,8 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/util/clock"
+	"github.com/parley-chat/parley/internal/util/condition"
+	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -22,20 +23,34 @@ const (
 	maxWidth = 120
 )
 
-// Problem is a condition that needs an operator's attention.
+// Problem is a paragraph under ATTENTION.
 type Problem struct{ Where, What string }
 
-type problemList []Problem
+// problemList has conditions whose subject says where the problem is.
+type problemList []condition.Condition
 
-func (l *problemList) add(where, format string, args ...any) {
-	*l = append(*l, Problem{where, fmt.Sprintf(format, args...)})
+func (l *problemList) add(kind, where, format string, args ...any) {
+	*l = append(*l, condition.Condition{Kind: kind, Subject: where, Text: fmt.Sprintf(format, args...)})
 }
 
-// Problems returns the problems of a region, with their remedies: conflicts first, then the nodes, the commit log and
-// the links.
+func (l *problemList) problems() (all []Problem) {
+	for _, c := range *l {
+		all = append(all, Problem{c.Subject, c.Text})
+	}
+	return all
+}
+
+// Problems returns the Conditions of a region for printing.
 func Problems(s *admin.Status) []Problem {
+	l := problemList(Conditions(s))
+	return l.problems()
+}
+
+// Conditions returns the problems of a region, with their remedies: conflicts first, then the nodes, the commit log and
+// the links. It has those that the nodes report, and those that follow from their measurements.
+func Conditions(s *admin.Status) []condition.Condition {
 	if s.IsRemoved { // nothing else would be worth fixing
-		return []Problem{ownRemoval(s)}
+		return []condition.Condition{{Kind: "removed_region", Subject: s.Name, Text: shard.ErrRemoved.Error()}}
 	}
 
 	var l problemList
@@ -49,8 +64,8 @@ func Problems(s *admin.Status) []Problem {
 		l.addNode(n)
 	}
 
+	l.addReported(s)
 	l.addNodeLoss(s)
-	l.addUncoveredNames(s)
 	for _, shard := range s.Shards {
 		l.addShard(s, shard)
 	}
@@ -60,15 +75,12 @@ func Problems(s *admin.Status) []Problem {
 		l.addVoters(s)
 	}
 
-	l.addDatabaseErrors(s)
 	l.addStorage(s)
 	l.addOutsideZone(s)
 	l.addEncryption(s.Encryption)
 	l.addLinks(s)
-	l.addFailingProbes(s)
 	l.addBackfill(s)
 	l.addConfiguration(s)
-	l.addPendingSettings(s)
 	l.addHomes(s)
 	l.addErasures(s.Erasures)
 	l.addSignUp(s.SignUp)
@@ -81,27 +93,28 @@ func Problems(s *admin.Status) []Problem {
 
 func (l *problemList) addNode(n report.Node) {
 	if n.Search != nil && n.Search.Why != "" {
-		l.add(n.Name, "search index is out of date: %s", n.Search.Why)
+		l.add("search", n.Name, "search index is out of date: %s", n.Search.Why)
 	}
 	if p := n.Purge; p.IsOverdue() {
-		l.add(n.Name, "deleted content has been on disk for %v, longer than log.purge_within (%v): %s",
+		l.add("purge", n.Name, "deleted content has been on disk for %v, longer than log.purge_within (%v): %s",
 			time.Duration(p.PendingSeconds)*time.Second, time.Duration(p.WithinSeconds)*time.Second,
 			cmp.Or(p.Why, "the purge has not finished yet"))
 	}
 
 	if !n.Ready {
-		l.add(n.Name, "not ready: %s", n.Why)
+		l.add("not_ready", n.Name, "not ready: %s", n.Why)
 	}
 	if n.Damaged {
-		l.add(n.Name, `has stopped because its commit log is damaged. Its error names the file: `+
+		l.add("not_ready", n.Name, `has stopped because its commit log is damaged. Its error names the file: `+
 			`see "Damaged disks" in the manual`)
 	}
 	if n.KeepsRestarting() {
-		l.add(n.Name, "keeps restarting: it has crashed or was killed %d times in %.0f minutes. "+
+		l.add("crashes", n.Name, "keeps restarting: it has crashed or was killed %d times in %.0f minutes. "+
 			"Check its log, and whether it ran out of memory", n.RecentCrashes, report.CrashWindow.Minutes())
 	}
 	if m := n.Memory; m.IsLow() {
-		l.add(n.Name, "is low on memory, with %s of %s in use: add memory or nodes", size(m.Live), size(m.Limit))
+		l.add("memory", n.Name,
+			"is low on memory, with %s of %s in use: add memory or nodes", size(m.Live), size(m.Limit))
 	}
 
 	if n.Disk != nil {
@@ -116,58 +129,33 @@ func (l *problemList) addNode(n report.Node) {
 		if c.Ends.Before(time.Now()) {
 			when = "expired on " + c.Ends.Format(time.DateOnly)
 		}
-		l.add(n.Name, "%s certificate %s: replace its files", c.Setting, when)
-	}
-
-	if n.RestartProblem != "" {
-		l.add(n.Name, "would not return from a restart: %s", n.RestartProblem)
-	}
-	for _, problem := range n.GossipProblems {
-		l.add(n.Name, "%s", problem)
-	}
-	if n.CertificateProblem != "" {
-		l.add(n.Name, "edge.tls.acme certificate: %s", n.CertificateProblem)
-	}
-
-	if n.DatabaseProblem != "" {
-		l.add(n.Name, "%s", n.DatabaseProblem)
-	}
-	if n.FilesProblem != "" {
-		l.add(n.Name, "cannot store files: %s", n.FilesProblem)
-	}
-	if n.SignInProblem != "" {
-		l.add(n.Name, "users cannot sign in: %s", n.SignInProblem)
-	}
-	if n.SendHookProblem != "" {
-		l.add(n.Name, "the send hook is failing, so %s: check the backend at send_hook.url", n.SendHookProblem)
-	}
-	for _, channel := range slices.Sorted(maps.Keys(n.FailedNotifications)) {
-		l.add(n.Name, "cannot notify users by %s: %s", channel, n.FailedNotifications[channel])
+		l.add("certificate", n.Name, "%s certificate %s: replace its files", c.Setting, when)
 	}
 
 	if c := n.Clock; c != nil && math.Abs(c.AheadMS)-c.DoubtMS > float64(clock.MaxOffset.Milliseconds())/2 {
-		l.add(n.Name, "clock is off by %s from the majority; beyond %s the node stops serving: check NTP",
+		l.add("clock", n.Name, "clock is off by %s from the majority; beyond %s the node stops serving: check NTP",
 			clockCell(c), clock.MaxOffset)
 	}
 }
 
 func (l *problemList) addDisk(node string, d *report.Disk) {
 	if d.Damage != "" {
-		l.add(node, "%s", d.Damage)
+		l.add("disk", node, "%s", d.Damage)
 	}
 	if d.Free < d.Reserve {
-		l.add(node, "disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
+		l.add("disk", node,
+			"disk has %s free, less than the reserve of %s: free up space", size(d.Free), size(d.Reserve))
 	}
 
 	const remedy = "Check its I/O limits and what else uses it"
 	switch {
 	case d.Hung:
-		l.add(node, "disk has not responded for %s. Check the volume and the kernel's log: "+
+		l.add("disk", node, "disk has not responded for %s. Check the volume and the kernel's log: "+
 			"the node returns by itself when the disk does", seconds(float64(d.WaitMS)/1000))
 	case d.SlowPercent > 0:
-		l.add(node, "disk is slow: %d%% of recent writes took over 100 ms. "+remedy, d.SlowPercent)
+		l.add("disk", node, "disk is slow: %d%% of recent writes took over 100 ms. "+remedy, d.SlowPercent)
 	case d.WaitMS > 0:
-		l.add(node, "disk is slow: writes wait %d ms on average. "+remedy, d.WaitMS)
+		l.add("disk", node, "disk is slow: writes wait %d ms on average. "+remedy, d.WaitMS)
 	}
 }
 
@@ -177,43 +165,46 @@ func (l *problemList) addShard(s *admin.Status, shard report.Shard) {
 	switch {
 	case shard.Leader != "":
 	case shard.HasMajority() && hasHungVoter(s, shard):
-		l.add(where, "no leader: the shard needs a majority of voters whose disks respond")
+		l.add("no_leader", where, "no leader: the shard needs a majority of voters whose disks respond")
 	case shard.HasMajority():
-		l.add(where, "no leader: an election is in progress. If it takes more than a few seconds, "+
+		l.add("no_leader", where, "no leader: an election is in progress. If it takes more than a few seconds, "+
 			"check the voters' logs and the network between them")
 	case slices.ContainsFunc(s.Nodes, func(n report.Node) bool { return n.Damaged }):
-		l.add(where, unavailable+". Start the voters that are down. If too few can start, "+
+		l.add("no_leader", where, unavailable+". Start the voters that are down. If too few can start, "+
 			"recover the region with the data of all voters, including the damaged ones")
 	case s.Placement != nil: // a recovery combines the shards of all voters
-		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, recover the region")
+		l.add("no_leader", where,
+			unavailable+". Start the voters that are down. If their disks are lost, recover the region")
 	case len(shard.MostComplete) > 0:
-		l.add(where, unavailable+". Start the voters that are down. If their disks are lost, "+
+		l.add("no_leader", where, unavailable+". Start the voters that are down. If their disks are lost, "+
 			"recover the region from %s, which has the most complete commit log",
 			strings.Join(shard.MostComplete, " or "))
 	default:
-		l.add(where, unavailable)
+		l.add("no_leader", where, unavailable)
 	}
 
 	if shard.Rollback != "" {
-		l.add(where, "%s. The region is out of service until you stop its nodes and start a voter with --recover",
+		l.add("rolled_back", where,
+			"%s. The region is out of service until you stop its nodes and start a voter with --recover",
 			shard.Rollback)
 		return
 	}
 
 	if b := shard.Backlog; isStuck(b) {
-		l.add(where, "%s (%s) waiting for the database for %s%s",
+		l.add("database_behind", where, "%s (%s) waiting for the database for %s%s",
 			rowCount(b.Rows), size(b.Bytes), seconds(b.Seconds), because(b.Why))
 	}
 	if b := shard.Backlog; b != nil {
 		if b.Missing > 0 {
-			l.add(where, "events whose content is missing from the database and from all regions: %d. "+
-				"Restore a newer dump, or accept the loss", b.Missing)
+			l.add("content_missing", where,
+				"events whose content is missing from the database and from all regions: %d. "+
+					"Restore a newer dump, or accept the loss", b.Missing)
 		}
 		for _, why := range b.UnrestoredWhy {
-			l.add(where, "not restored from the database: %s", why)
+			l.add("not_restored", where, "not restored from the database: %s", why)
 		}
 		if listed := uint64(len(b.UnrestoredWhy)); b.Unrestored > listed {
-			l.add(where, "not restored from the database: %d more, which the log of %s names",
+			l.add("not_restored", where, "not restored from the database: %d more, which the log of %s names",
 				b.Unrestored-listed, shard.Leader)
 		}
 	}
@@ -225,19 +216,6 @@ func hasHungVoter(s *admin.Status, shard report.Shard) bool {
 		isNode := func(v report.Voter) bool { return v.Name == n.Name }
 		return n.Disk != nil && n.Disk.Hung && slices.ContainsFunc(shard.Voters, isNode)
 	})
-}
-
-// addDatabaseErrors adds the nodes that can't reach the database, unless the shards already say that it is unavailable.
-func (l *problemList) addDatabaseErrors(s *admin.Status) {
-	if slices.ContainsFunc(s.Shards, func(shard report.Shard) bool { return isStuck(shard.Backlog) }) {
-		return
-	}
-
-	for _, n := range s.Nodes {
-		if n.DatabaseError != "" {
-			l.add(n.Name, "cannot read old messages from the database: %s", n.DatabaseError)
-		}
-	}
 }
 
 // isStuck reports whether a shard's rows are not reaching the database. b may be nil.
@@ -256,14 +234,17 @@ func (l *problemList) addVoters(s *admin.Status) {
 
 	for _, shard := range s.Shards {
 		if first := names(s.Shards[0]); !slices.Equal(names(shard), first) {
-			l.add(shardName(shard), "voters differ from those of shard %d (%s): if no change is in progress, "+
-				"repeat the last parley admin voters --add or --remove", s.Shards[0].Number, strings.Join(first, ", "))
+			l.add("voters", shardName(shard),
+				"voters differ from those of shard %d (%s): if no change is in progress, "+
+					"repeat the last parley admin voters --add or --remove",
+				s.Shards[0].Number, strings.Join(first, ", "))
 		}
 	}
 
 	for _, shard := range s.Shards {
 		if only := onlyVoter(s, shard); only != "" {
-			l.add(only, "the only voter: if it stops, so does the region. Add more with parley admin voters --add")
+			l.add("only_voter", only,
+				"the only voter: if it stops, so does the region. Add more with parley admin voters --add")
 			return
 		}
 	}
@@ -274,13 +255,13 @@ func (l *problemList) addStorage(s *admin.Status) {
 	hasDatabase := slices.ContainsFunc(s.Shards, func(shard report.Shard) bool { return shard.Backlog != nil })
 	for _, shard := range s.Shards {
 		if hasDatabase && shard.Leader != "" && shard.Backlog == nil {
-			l.add(shardName(shard), "its leader, %s, is not writing to the database: "+
+			l.add("configuration", shardName(shard), "its leader, %s, is not writing to the database: "+
 				"if this persists, set store.url on that node too", shard.Leader)
 		}
 	}
 
 	for _, p := range s.Residency {
-		l.add("zone "+p.Zone, "%s. %s", p.Why, p.Effect)
+		l.add("residency", "zone "+p.Zone, "%s. %s", p.Why, p.Effect)
 	}
 	l.addBackup(s.Backup)
 
@@ -288,10 +269,10 @@ func (l *problemList) addStorage(s *admin.Status) {
 		switch {
 		case x.Why == "" && x.Seconds <= maxBacklogAge.Seconds():
 		case x.Rows > 0:
-			l.add(x.Target, "%s waiting for this export target for %s%s",
+			l.add("export", x.Target, "%s waiting for this export target for %s%s",
 				rowCount(x.Rows), seconds(x.Seconds), because(x.Why))
 		default:
-			l.add(x.Target, "its events are waiting in the commit log%s", because(x.Why))
+			l.add("export", x.Target, "its events are waiting in the commit log%s", because(x.Why))
 		}
 	}
 }
@@ -300,18 +281,20 @@ func (l *problemList) addLinks(s *admin.Status) {
 	for _, link := range s.Links {
 		isDueToLoss := l.addLinkLoss(s, link)
 		if link.Why != "" {
-			l.add(link.Region, "%s", link.Why)
+			l.add("link", link.Region, "%s", link.Why)
 		} else if link.Congested && !isDueToLoss {
-			l.add(link.Region, "the link is congested, so messages arrive late: if this lasts, add bandwidth")
+			l.add("link", link.Region, "the link is congested, so messages arrive late: if this lasts, add bandwidth")
 		} else if link.NotProbed != "" {
-			l.add(link.Region, "not probed: %s", link.NotProbed)
+			l.add("not_probed", link.Region, "not probed: %s", link.NotProbed)
 		}
 
 		if link.DropsLargePackets {
-			l.add(link.Region, "the direct link drops large packets: check the MTU of tunnels on the way")
+			l.add("packet_loss", link.Region,
+				"the direct link drops large packets: check the MTU of tunnels on the way")
 		}
 		if link.Via != "" {
-			l.add(link.Region, "the direct link is down or slow, so traffic takes a detour via %s: check the network",
+			l.add("link", link.Region,
+				"the direct link is down or slow, so traffic takes a detour via %s: check the network",
 				link.Via)
 		}
 	}
@@ -320,19 +303,21 @@ func (l *problemList) addLinks(s *admin.Status) {
 // addHomes adds regions whose users are served elsewhere.
 func (l *problemList) addHomes(s *admin.Status) {
 	if s.ServedBy != "" && !s.IsServedForDrain {
-		l.add(s.Name, "its users are served by %s until you run parley admin failover --back there", s.ServedBy)
+		l.add("failover", s.Name,
+			"its users are served by %s until you run parley admin failover --back there", s.ServedBy)
 	}
 	if s.NewUsersHome != "" && !slices.Contains(s.Retired, s.Name) {
-		l.add(s.Name, "its new users are assigned to %s until you run parley admin rehome --from %s --to %[2]s",
+		l.add("redirected_users", s.Name,
+			"its new users are assigned to %s until you run parley admin rehome --from %s --to %[2]s",
 			s.NewUsersHome, s.Name)
 	}
 
 	for _, f := range s.Failovers {
 		isDrained := slices.ContainsFunc(s.Drains, func(d admin.DrainStatus) bool { return d.Region == f.Region })
 		if f.Active && f.Held {
-			l.add(f.Region, "its users are served here until you run parley admin failover --back")
+			l.add("failover", f.Region, "its users are served here until you run parley admin failover --back")
 		} else if f.Active && !isDrained {
-			l.add(f.Region, "its users are served here because it is unreachable or has not caught up: "+
+			l.add("failover", f.Region, "its users are served here because it is unreachable or has not caught up: "+
 				"start its nodes or repair the link")
 		}
 	}
@@ -350,10 +335,10 @@ func (l *problemList) addUpgrade(s *admin.Status) {
 
 	switch {
 	case oldest < newest:
-		l.add("upgrade", "some shards use entry version %d, so no voter can be rolled back. "+
+		l.add("upgrade", "upgrade", "some shards use entry version %d, so no voter can be rolled back. "+
 			"The others will follow once they have a leader and all voters run the new version", newest)
 	case possible > newest:
-		l.add("upgrade", "the commit log uses entry version %d and can use version %d: "+
+		l.add("upgrade", "upgrade", "the commit log uses entry version %d and can use version %d: "+
 			"run parley admin finalize-upgrade once you no longer need to roll back", newest, possible)
 	}
 }

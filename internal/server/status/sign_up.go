@@ -26,13 +26,15 @@ func printSignUp(w io.Writer, s *signup.Status) {
 
 func (l *problemList) addSignUp(s *signup.Status) {
 	if s != nil && s.Waiting != "" {
-		l.add("sign-up", "a change is waiting: %s", s.Waiting)
+		l.add("sign_up", "sign-up", "a change is waiting: %s", s.Waiting)
 	}
 }
 
 func (l *problemList) addNameMatching(until time.Time) {
 	if !until.IsZero() {
-		l.add("sign-in", "until %s, anyone at the single sign-on provider can claim the unbound account with their "+
-			"username: to end that now, run parley admin match-names --days 0", until.Format("2006-01-02 15:04 MST"))
+		l.add("name_matching", "sign-in",
+			"until %s, anyone at the single sign-on provider can claim the unbound account with their "+
+				"username: to end that now, run parley admin match-names --days 0",
+			until.Format("2006-01-02 15:04 MST"))
 	}
 }

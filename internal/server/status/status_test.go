@@ -214,7 +214,7 @@ func TestStatusNamesADiskWhoseWritesHaveNotFinished(t *testing.T) {
 func nodeProblems(n report.Node) (texts []string) {
 	var l problemList
 	l.addNode(n)
-	for _, p := range l {
+	for _, p := range l.problems() {
 		texts = append(texts, p.What)
 	}
 	return texts

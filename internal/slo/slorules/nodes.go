@@ -443,7 +443,17 @@ func (w *writer) disks() []nodeAlert {
 	}
 }
 
-// machines returns the alerts about memory, crashes, clocks, certificates and versions.
+// quietKinds are the kinds of conditions that ParleyNeedsAttention ignores.
+var quietKinds = []string{
+	// These have an alert of their own.
+	"backup", "certificate", "clock", "commit_logs", "content_missing", "crashes", "database_behind", "disk", "drain",
+	"export", "files", "link", "memory", "no_leader", "not_ready", "probes", "purge", "rolled_back", "send_hook",
+	"sign_in", "under_replicated", "wrong_database",
+	// An operator may want these to last.
+	"failover", "name_matching", "not_probed", "only_voter", "redirected_users", "upgrade",
+}
+
+// machines returns the alerts about memory, crashes, conditions, clocks, certificates and versions.
 func (w *writer) machines() []nodeAlert {
 	const day = 24 * time.Hour
 	// Programs renew a certificate 30 days before its end, or when a third of its lifetime remains, or earlier. The
@@ -474,6 +484,14 @@ func (w *writer) machines() []nodeAlert {
 			expr:        "sum by (region, node) (" + crashes + ") >= 3",
 			summary:     "{{ $labels.node }} keeps restarting",
 			description: "It has crashed or was killed repeatedly. Check its log, and whether it ran out of memory.",
+		},
+		{
+			name:        "ParleyNeedsAttention",
+			severity:    ticket,
+			expr:        `sum by (region, kind) (parley_conditions{kind!~"` + strings.Join(quietKinds, "|") + `"}) > 0`,
+			after:       30 * time.Minute,
+			summary:     "{{ $labels.region }} needs attention: {{ $labels.kind }}",
+			description: "Run parley status there. It lists the problem and its fix under ATTENTION.",
 		},
 		{
 			name:        "ParleyClockOff",

@@ -72,8 +72,8 @@ func TestNodeReportsItselfAndItsPeersToPrometheus(t *testing.T) {
 	}
 	// The rules and the dashboard use existing metrics only.
 	rules, dashboard := parley(t, "slo", "rules"), parley(t, "slo", "dashboard")
-	// Only standbys, and nodes with a database, backups, TLS, an export or another commit log beside them, have these.
-	optional := regexp.MustCompile("^parley_(store|backup|certificate|export|other|standby)_")
+	// Only standbys, and nodes with a database, backups, TLS, an export, another commit log or a problem, have these.
+	optional := regexp.MustCompile("^parley_(store|backup|certificate|export|other|standby)_|^parley_conditions$")
 	for _, name := range regexp.MustCompile(`\b(?:parley|process)_[a-z_]+`).FindAllString(rules.Out+dashboard.Out, -1) {
 		if !optional.MatchString(name) {
 			require.Contains(t, string(text), "\n"+name)

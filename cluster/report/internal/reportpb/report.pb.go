@@ -100,6 +100,7 @@ type Node struct {
 	PendingSettings     []string               `protobuf:"bytes,4704,rep,name=pending_settings,json=pendingSettings,proto3" json:"pending_settings,omitempty"` // that were reloaded, but need a restart
 	UncoveredNames      []string               `protobuf:"bytes,4705,rep,name=uncovered_names,json=uncoveredNames,proto3" json:"uncovered_names,omitempty"`    // that clients use, but the certificate in edge.tls lacks
 	Settings            []*NamedText           `protobuf:"bytes,4350,rep,name=settings,proto3" json:"settings,omitempty"`                                      // see config.Config.Shared
+	Conditions          []*Condition           `protobuf:"bytes,5000,rep,name=conditions,proto3" json:"conditions,omitempty"`                                  // instead of further fields that say what is wrong
 	unknownFields       protoimpl.UnknownFields
 	sizeCache           protoimpl.SizeCache
 }
@@ -386,6 +387,74 @@ func (x *Node) GetSettings() []*NamedText {
 	return nil
 }
 
+func (x *Node) GetConditions() []*Condition {
+	if x != nil {
+		return x.Conditions
+	}
+	return nil
+}
+
+// Condition is as in package condition.
+type Condition struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"`
+	Subject       string                 `protobuf:"bytes,2,opt,name=subject,proto3" json:"subject,omitempty"`
+	Text          string                 `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Condition) Reset() {
+	*x = Condition{}
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Condition) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Condition) ProtoMessage() {}
+
+func (x *Condition) ProtoReflect() protoreflect.Message {
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Condition.ProtoReflect.Descriptor instead.
+func (*Condition) Descriptor() ([]byte, []int) {
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Condition) GetKind() string {
+	if x != nil {
+		return x.Kind
+	}
+	return ""
+}
+
+func (x *Condition) GetSubject() string {
+	if x != nil {
+		return x.Subject
+	}
+	return ""
+}
+
+func (x *Condition) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
 // NamedText is an entry of a map. In a real map, invalid UTF-8 would fail the whole message.
 type NamedText struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -397,7 +466,7 @@ type NamedText struct {
 
 func (x *NamedText) Reset() {
 	*x = NamedText{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -409,7 +478,7 @@ func (x *NamedText) String() string {
 func (*NamedText) ProtoMessage() {}
 
 func (x *NamedText) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[2]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -422,7 +491,7 @@ func (x *NamedText) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use NamedText.ProtoReflect.Descriptor instead.
 func (*NamedText) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{2}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *NamedText) GetName() string {
@@ -451,7 +520,7 @@ type PacketLoss struct {
 
 func (x *PacketLoss) Reset() {
 	*x = PacketLoss{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -463,7 +532,7 @@ func (x *PacketLoss) String() string {
 func (*PacketLoss) ProtoMessage() {}
 
 func (x *PacketLoss) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[3]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -476,7 +545,7 @@ func (x *PacketLoss) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use PacketLoss.ProtoReflect.Descriptor instead.
 func (*PacketLoss) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{3}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *PacketLoss) GetTo() string {
@@ -516,7 +585,7 @@ type Encryption struct {
 
 func (x *Encryption) Reset() {
 	*x = Encryption{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -528,7 +597,7 @@ func (x *Encryption) String() string {
 func (*Encryption) ProtoMessage() {}
 
 func (x *Encryption) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[4]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -541,7 +610,7 @@ func (x *Encryption) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Encryption.ProtoReflect.Descriptor instead.
 func (*Encryption) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{4}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *Encryption) GetKeys() []uint32 {
@@ -605,7 +674,7 @@ type Rotation struct {
 
 func (x *Rotation) Reset() {
 	*x = Rotation{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -617,7 +686,7 @@ func (x *Rotation) String() string {
 func (*Rotation) ProtoMessage() {}
 
 func (x *Rotation) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[5]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -630,7 +699,7 @@ func (x *Rotation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Rotation.ProtoReflect.Descriptor instead.
 func (*Rotation) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{5}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Rotation) GetStore() string {
@@ -668,7 +737,7 @@ type RotationPart struct {
 
 func (x *RotationPart) Reset() {
 	*x = RotationPart{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -680,7 +749,7 @@ func (x *RotationPart) String() string {
 func (*RotationPart) ProtoMessage() {}
 
 func (x *RotationPart) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[6]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -693,7 +762,7 @@ func (x *RotationPart) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RotationPart.ProtoReflect.Descriptor instead.
 func (*RotationPart) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{6}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *RotationPart) GetNumber() int64 {
@@ -750,7 +819,7 @@ type Purge struct {
 
 func (x *Purge) Reset() {
 	*x = Purge{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -762,7 +831,7 @@ func (x *Purge) String() string {
 func (*Purge) ProtoMessage() {}
 
 func (x *Purge) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[7]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -775,7 +844,7 @@ func (x *Purge) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Purge.ProtoReflect.Descriptor instead.
 func (*Purge) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{7}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *Purge) GetPendingSeconds() int64 {
@@ -813,7 +882,7 @@ type Search struct {
 
 func (x *Search) Reset() {
 	*x = Search{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -825,7 +894,7 @@ func (x *Search) String() string {
 func (*Search) ProtoMessage() {}
 
 func (x *Search) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[8]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -838,7 +907,7 @@ func (x *Search) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Search.ProtoReflect.Descriptor instead.
 func (*Search) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{8}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *Search) GetMessages() uint64 {
@@ -887,7 +956,7 @@ type FailedNotifications struct {
 
 func (x *FailedNotifications) Reset() {
 	*x = FailedNotifications{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -899,7 +968,7 @@ func (x *FailedNotifications) String() string {
 func (*FailedNotifications) ProtoMessage() {}
 
 func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[9]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -912,7 +981,7 @@ func (x *FailedNotifications) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailedNotifications.ProtoReflect.Descriptor instead.
 func (*FailedNotifications) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{9}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *FailedNotifications) GetWay() string {
@@ -940,7 +1009,7 @@ type Misrouted struct {
 
 func (x *Misrouted) Reset() {
 	*x = Misrouted{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -952,7 +1021,7 @@ func (x *Misrouted) String() string {
 func (*Misrouted) ProtoMessage() {}
 
 func (x *Misrouted) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[10]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -965,7 +1034,7 @@ func (x *Misrouted) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Misrouted.ProtoReflect.Descriptor instead.
 func (*Misrouted) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{10}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *Misrouted) GetClients() uint64 {
@@ -994,7 +1063,7 @@ type MisroutedNetwork struct {
 
 func (x *MisroutedNetwork) Reset() {
 	*x = MisroutedNetwork{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1006,7 +1075,7 @@ func (x *MisroutedNetwork) String() string {
 func (*MisroutedNetwork) ProtoMessage() {}
 
 func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[11]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1019,7 +1088,7 @@ func (x *MisroutedNetwork) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use MisroutedNetwork.ProtoReflect.Descriptor instead.
 func (*MisroutedNetwork) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{11}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *MisroutedNetwork) GetNetwork() string {
@@ -1058,7 +1127,7 @@ type Backup struct {
 
 func (x *Backup) Reset() {
 	*x = Backup{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1070,7 +1139,7 @@ func (x *Backup) String() string {
 func (*Backup) ProtoMessage() {}
 
 func (x *Backup) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[12]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1083,7 +1152,7 @@ func (x *Backup) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backup.ProtoReflect.Descriptor instead.
 func (*Backup) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{12}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Backup) GetName() string {
@@ -1141,7 +1210,7 @@ type UnrelatedBackups struct {
 
 func (x *UnrelatedBackups) Reset() {
 	*x = UnrelatedBackups{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1153,7 +1222,7 @@ func (x *UnrelatedBackups) String() string {
 func (*UnrelatedBackups) ProtoMessage() {}
 
 func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[13]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1166,7 +1235,7 @@ func (x *UnrelatedBackups) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UnrelatedBackups.ProtoReflect.Descriptor instead.
 func (*UnrelatedBackups) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{13}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *UnrelatedBackups) GetLog() string {
@@ -1209,7 +1278,7 @@ type Certificate struct {
 
 func (x *Certificate) Reset() {
 	*x = Certificate{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1221,7 +1290,7 @@ func (x *Certificate) String() string {
 func (*Certificate) ProtoMessage() {}
 
 func (x *Certificate) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[14]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1234,7 +1303,7 @@ func (x *Certificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Certificate.ProtoReflect.Descriptor instead.
 func (*Certificate) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{14}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Certificate) GetSetting() string {
@@ -1272,7 +1341,7 @@ type Disk struct {
 
 func (x *Disk) Reset() {
 	*x = Disk{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1284,7 +1353,7 @@ func (x *Disk) String() string {
 func (*Disk) ProtoMessage() {}
 
 func (x *Disk) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[15]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1297,7 +1366,7 @@ func (x *Disk) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Disk.ProtoReflect.Descriptor instead.
 func (*Disk) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{15}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Disk) GetFree() uint64 {
@@ -1367,7 +1436,7 @@ type Shard struct {
 
 func (x *Shard) Reset() {
 	*x = Shard{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1379,7 +1448,7 @@ func (x *Shard) String() string {
 func (*Shard) ProtoMessage() {}
 
 func (x *Shard) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[16]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1392,7 +1461,7 @@ func (x *Shard) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Shard.ProtoReflect.Descriptor instead.
 func (*Shard) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{16}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Shard) GetLeader() string {
@@ -1505,7 +1574,7 @@ type Backfill struct {
 
 func (x *Backfill) Reset() {
 	*x = Backfill{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1517,7 +1586,7 @@ func (x *Backfill) String() string {
 func (*Backfill) ProtoMessage() {}
 
 func (x *Backfill) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[17]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1530,7 +1599,7 @@ func (x *Backfill) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backfill.ProtoReflect.Descriptor instead.
 func (*Backfill) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{17}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Backfill) GetConversations() uint64 {
@@ -1565,7 +1634,7 @@ type Export struct {
 
 func (x *Export) Reset() {
 	*x = Export{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1577,7 +1646,7 @@ func (x *Export) String() string {
 func (*Export) ProtoMessage() {}
 
 func (x *Export) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[18]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1590,7 +1659,7 @@ func (x *Export) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Export.ProtoReflect.Descriptor instead.
 func (*Export) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{18}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Export) GetTarget() string {
@@ -1618,7 +1687,7 @@ type Format struct {
 
 func (x *Format) Reset() {
 	*x = Format{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1630,7 +1699,7 @@ func (x *Format) String() string {
 func (*Format) ProtoMessage() {}
 
 func (x *Format) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[19]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1643,7 +1712,7 @@ func (x *Format) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Format.ProtoReflect.Descriptor instead.
 func (*Format) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{19}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Format) GetInUse() uint32 {
@@ -1676,7 +1745,7 @@ type Backlog struct {
 
 func (x *Backlog) Reset() {
 	*x = Backlog{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1688,7 +1757,7 @@ func (x *Backlog) String() string {
 func (*Backlog) ProtoMessage() {}
 
 func (x *Backlog) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[20]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1701,7 +1770,7 @@ func (x *Backlog) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Backlog.ProtoReflect.Descriptor instead.
 func (*Backlog) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{20}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Backlog) GetRows() uint64 {
@@ -1765,7 +1834,7 @@ type OutsideCopy struct {
 
 func (x *OutsideCopy) Reset() {
 	*x = OutsideCopy{}
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1777,7 +1846,7 @@ func (x *OutsideCopy) String() string {
 func (*OutsideCopy) ProtoMessage() {}
 
 func (x *OutsideCopy) ProtoReflect() protoreflect.Message {
-	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[21]
+	mi := &file_cluster_report_internal_reportpb_report_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1790,7 +1859,7 @@ func (x *OutsideCopy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutsideCopy.ProtoReflect.Descriptor instead.
 func (*OutsideCopy) Descriptor() ([]byte, []int) {
-	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{21}
+	return file_cluster_report_internal_reportpb_report_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *OutsideCopy) GetRoom() string {
@@ -1819,7 +1888,7 @@ var File_cluster_report_internal_reportpb_report_proto protoreflect.FileDescript
 const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\n" +
 	"-cluster/report/internal/reportpb/report.proto\x12\x10parley.report.v1\"\r\n" +
-	"\vTellRequest\"\x88\r\n" +
+	"\vTellRequest\"\xc6\r\n" +
 	"\x04Node\x12\x1b\n" +
 	"\tnot_ready\x18\x01 \x01(\tR\bnotReady\x12\x1a\n" +
 	"\bsessions\x18\x02 \x01(\rR\bsessions\x12/\n" +
@@ -1860,8 +1929,15 @@ const file_cluster_report_internal_reportpb_report_proto_rawDesc = "" +
 	"\x0efailing_probes\x18\xdf$ \x03(\v2\x1b.parley.report.v1.NamedTextR\rfailingProbes\x12*\n" +
 	"\x10pending_settings\x18\xe0$ \x03(\tR\x0fpendingSettings\x12(\n" +
 	"\x0funcovered_names\x18\xe1$ \x03(\tR\x0euncoveredNames\x128\n" +
-	"\bsettings\x18\xfe! \x03(\v2\x1b.parley.report.v1.NamedTextR\bsettingsB\x10\n" +
-	"\x0e_has_send_hook\"3\n" +
+	"\bsettings\x18\xfe! \x03(\v2\x1b.parley.report.v1.NamedTextR\bsettings\x12<\n" +
+	"\n" +
+	"conditions\x18\x88' \x03(\v2\x1b.parley.report.v1.ConditionR\n" +
+	"conditionsB\x10\n" +
+	"\x0e_has_send_hook\"M\n" +
+	"\tCondition\x12\x12\n" +
+	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x18\n" +
+	"\asubject\x18\x02 \x01(\tR\asubject\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\"3\n" +
 	"\tNamedText\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\"S\n" +
@@ -1993,65 +2069,67 @@ func file_cluster_report_internal_reportpb_report_proto_rawDescGZIP() []byte {
 	return file_cluster_report_internal_reportpb_report_proto_rawDescData
 }
 
-var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 23)
+var file_cluster_report_internal_reportpb_report_proto_msgTypes = make([]protoimpl.MessageInfo, 24)
 var file_cluster_report_internal_reportpb_report_proto_goTypes = []any{
 	(*TellRequest)(nil),         // 0: parley.report.v1.TellRequest
 	(*Node)(nil),                // 1: parley.report.v1.Node
-	(*NamedText)(nil),           // 2: parley.report.v1.NamedText
-	(*PacketLoss)(nil),          // 3: parley.report.v1.PacketLoss
-	(*Encryption)(nil),          // 4: parley.report.v1.Encryption
-	(*Rotation)(nil),            // 5: parley.report.v1.Rotation
-	(*RotationPart)(nil),        // 6: parley.report.v1.RotationPart
-	(*Purge)(nil),               // 7: parley.report.v1.Purge
-	(*Search)(nil),              // 8: parley.report.v1.Search
-	(*FailedNotifications)(nil), // 9: parley.report.v1.FailedNotifications
-	(*Misrouted)(nil),           // 10: parley.report.v1.Misrouted
-	(*MisroutedNetwork)(nil),    // 11: parley.report.v1.MisroutedNetwork
-	(*Backup)(nil),              // 12: parley.report.v1.Backup
-	(*UnrelatedBackups)(nil),    // 13: parley.report.v1.UnrelatedBackups
-	(*Certificate)(nil),         // 14: parley.report.v1.Certificate
-	(*Disk)(nil),                // 15: parley.report.v1.Disk
-	(*Shard)(nil),               // 16: parley.report.v1.Shard
-	(*Backfill)(nil),            // 17: parley.report.v1.Backfill
-	(*Export)(nil),              // 18: parley.report.v1.Export
-	(*Format)(nil),              // 19: parley.report.v1.Format
-	(*Backlog)(nil),             // 20: parley.report.v1.Backlog
-	(*OutsideCopy)(nil),         // 21: parley.report.v1.OutsideCopy
-	nil,                         // 22: parley.report.v1.RotationPart.CountsEntry
+	(*Condition)(nil),           // 2: parley.report.v1.Condition
+	(*NamedText)(nil),           // 3: parley.report.v1.NamedText
+	(*PacketLoss)(nil),          // 4: parley.report.v1.PacketLoss
+	(*Encryption)(nil),          // 5: parley.report.v1.Encryption
+	(*Rotation)(nil),            // 6: parley.report.v1.Rotation
+	(*RotationPart)(nil),        // 7: parley.report.v1.RotationPart
+	(*Purge)(nil),               // 8: parley.report.v1.Purge
+	(*Search)(nil),              // 9: parley.report.v1.Search
+	(*FailedNotifications)(nil), // 10: parley.report.v1.FailedNotifications
+	(*Misrouted)(nil),           // 11: parley.report.v1.Misrouted
+	(*MisroutedNetwork)(nil),    // 12: parley.report.v1.MisroutedNetwork
+	(*Backup)(nil),              // 13: parley.report.v1.Backup
+	(*UnrelatedBackups)(nil),    // 14: parley.report.v1.UnrelatedBackups
+	(*Certificate)(nil),         // 15: parley.report.v1.Certificate
+	(*Disk)(nil),                // 16: parley.report.v1.Disk
+	(*Shard)(nil),               // 17: parley.report.v1.Shard
+	(*Backfill)(nil),            // 18: parley.report.v1.Backfill
+	(*Export)(nil),              // 19: parley.report.v1.Export
+	(*Format)(nil),              // 20: parley.report.v1.Format
+	(*Backlog)(nil),             // 21: parley.report.v1.Backlog
+	(*OutsideCopy)(nil),         // 22: parley.report.v1.OutsideCopy
+	nil,                         // 23: parley.report.v1.RotationPart.CountsEntry
 }
 var file_cluster_report_internal_reportpb_report_proto_depIdxs = []int32{
-	16, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
-	15, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
-	14, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
-	12, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
-	10, // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
-	9,  // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
-	8,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
-	7,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
-	4,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
-	2,  // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.NamedText
-	3,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
-	3,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
-	2,  // 12: parley.report.v1.Node.failing_probes:type_name -> parley.report.v1.NamedText
-	2,  // 13: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
-	5,  // 14: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
-	6,  // 15: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
-	22, // 16: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
-	11, // 17: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
-	13, // 18: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
-	19, // 19: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
-	20, // 20: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
-	18, // 21: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
-	17, // 22: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
-	21, // 23: parley.report.v1.Shard.outside_zone:type_name -> parley.report.v1.OutsideCopy
-	20, // 24: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
-	0,  // 25: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
-	1,  // 26: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
-	26, // [26:27] is the sub-list for method output_type
-	25, // [25:26] is the sub-list for method input_type
-	25, // [25:25] is the sub-list for extension type_name
-	25, // [25:25] is the sub-list for extension extendee
-	0,  // [0:25] is the sub-list for field type_name
+	17, // 0: parley.report.v1.Node.shards:type_name -> parley.report.v1.Shard
+	16, // 1: parley.report.v1.Node.disk:type_name -> parley.report.v1.Disk
+	15, // 2: parley.report.v1.Node.certificates:type_name -> parley.report.v1.Certificate
+	13, // 3: parley.report.v1.Node.backup:type_name -> parley.report.v1.Backup
+	11, // 4: parley.report.v1.Node.misrouted:type_name -> parley.report.v1.Misrouted
+	10, // 5: parley.report.v1.Node.failed_notifications:type_name -> parley.report.v1.FailedNotifications
+	9,  // 6: parley.report.v1.Node.search:type_name -> parley.report.v1.Search
+	8,  // 7: parley.report.v1.Node.purge:type_name -> parley.report.v1.Purge
+	5,  // 8: parley.report.v1.Node.encryption:type_name -> parley.report.v1.Encryption
+	3,  // 9: parley.report.v1.Node.stuck_links:type_name -> parley.report.v1.NamedText
+	4,  // 10: parley.report.v1.Node.node_loss:type_name -> parley.report.v1.PacketLoss
+	4,  // 11: parley.report.v1.Node.link_loss:type_name -> parley.report.v1.PacketLoss
+	3,  // 12: parley.report.v1.Node.failing_probes:type_name -> parley.report.v1.NamedText
+	3,  // 13: parley.report.v1.Node.settings:type_name -> parley.report.v1.NamedText
+	2,  // 14: parley.report.v1.Node.conditions:type_name -> parley.report.v1.Condition
+	6,  // 15: parley.report.v1.Encryption.stores:type_name -> parley.report.v1.Rotation
+	7,  // 16: parley.report.v1.Rotation.led:type_name -> parley.report.v1.RotationPart
+	23, // 17: parley.report.v1.RotationPart.counts:type_name -> parley.report.v1.RotationPart.CountsEntry
+	12, // 18: parley.report.v1.Misrouted.networks:type_name -> parley.report.v1.MisroutedNetwork
+	14, // 19: parley.report.v1.Backup.unrelated:type_name -> parley.report.v1.UnrelatedBackups
+	20, // 20: parley.report.v1.Shard.format:type_name -> parley.report.v1.Format
+	21, // 21: parley.report.v1.Shard.backlog:type_name -> parley.report.v1.Backlog
+	19, // 22: parley.report.v1.Shard.exports:type_name -> parley.report.v1.Export
+	18, // 23: parley.report.v1.Shard.backfill:type_name -> parley.report.v1.Backfill
+	22, // 24: parley.report.v1.Shard.outside_zone:type_name -> parley.report.v1.OutsideCopy
+	21, // 25: parley.report.v1.Export.backlog:type_name -> parley.report.v1.Backlog
+	0,  // 26: parley.report.v1.Report.Tell:input_type -> parley.report.v1.TellRequest
+	1,  // 27: parley.report.v1.Report.Tell:output_type -> parley.report.v1.Node
+	27, // [27:28] is the sub-list for method output_type
+	26, // [26:27] is the sub-list for method input_type
+	26, // [26:26] is the sub-list for extension type_name
+	26, // [26:26] is the sub-list for extension extendee
+	0,  // [0:26] is the sub-list for field type_name
 }
 
 func init() { file_cluster_report_internal_reportpb_report_proto_init() }
@@ -2066,7 +2144,7 @@ func file_cluster_report_internal_reportpb_report_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_cluster_report_internal_reportpb_report_proto_rawDesc), len(file_cluster_report_internal_reportpb_report_proto_rawDesc)),
 			NumEnums:      0,
-			NumMessages:   23,
+			NumMessages:   24,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

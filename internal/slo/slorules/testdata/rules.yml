@@ -391,6 +391,15 @@ groups:
           description: It has crashed or was killed repeatedly. Check its log, and whether it ran out of memory.
           runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleynoderestarting"
           summary: "{{ $labels.node }} keeps restarting"
+      - alert: ParleyNeedsAttention
+        expr: sum by (region, kind) (parley_conditions{kind!~"backup|certificate|clock|commit_logs|content_missing|crashes|database_behind|disk|drain|export|files|link|memory|no_leader|not_ready|probes|purge|rolled_back|send_hook|sign_in|under_replicated|wrong_database|failover|name_matching|not_probed|only_voter|redirected_users|upgrade"}) > 0
+        for: 30m
+        labels:
+          severity: ticket
+        annotations:
+          description: Run parley status there. It lists the problem and its fix under ATTENTION.
+          runbook_url: "https://github.com/parley-chat/parley/blob/main/docs/alerts.md#parleyneedsattention"
+          summary: "{{ $labels.region }} needs attention: {{ $labels.kind }}"
       - alert: ParleyClockOff
         expr: abs(parley_clock_offset_seconds) > 0.25
         for: 2m

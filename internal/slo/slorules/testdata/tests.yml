@@ -442,6 +442,18 @@ tests:
           - { labels: '{alertname="ParleyMemoryLow", node="us-east-1"}', value: 1 }
           - { labels: '{alertname="ParleyNodeRestarting", node="us-east-2"}', value: 1 }
 
+  - name: a condition without an alert of its own opens a ticket
+    interval: 1m
+    input_series:
+      - { series: 'parley_conditions{region="us-east", node="us-east-1", kind="restart"}', values: '1x40' }
+      - { series: 'parley_conditions{region="us-east", node="us-east-2", kind="restart"}', values: '1x40' }
+      - { series: 'parley_conditions{region="us-east", node="us-east-1", kind="upgrade"}', values: '1x40' }
+      - { series: 'parley_conditions{region="us-east", node="us-east-1", kind="gossip"}', values: '1x20 stale' }
+    promql_expr_test:
+      - expr: count by (kind) (ALERTS{alertname="ParleyNeedsAttention", alertstate="firing"})
+        eval_time: 35m
+        exp_samples: [ { labels: '{kind="restart"}', value: 1 } ]
+
   - name: two commit logs page until one is emptied
     interval: 1m
     input_series:
