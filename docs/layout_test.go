@@ -197,3 +197,11 @@ func TestOnlyPackagesThatStoreDataCompilePebblesGenerics(t *testing.T) {
 	require.True(t, compilesGenerics("region/search"), "the symbol that this test looks for has changed")
 	require.False(t, compilesGenerics("internal/server/node"), "see region/commitlog/state/storage_engine.go")
 }
+
+func TestOnlyTheNodeImportsTheServerOfTheAdminAPI(t *testing.T) {
+	for _, p := range packages(t) {
+		if p.ImportPath != "internal/server/node" {
+			assert.NotContains(t, p.Imports, "internal/server/adminserver", p.ImportPath)
+		}
+	}
+}

@@ -3,7 +3,8 @@
 // # Packages
 //
 //	node           builds a node from its configuration
-//	admin          the admin API and its client
+//	admin          the client of the admin API, and its messages
+//	adminserver    serves the admin API
 //	follow         the job that lets homes follow users
 //	hosting        what admin commands, imports and exports share
 //	status         parley status: tables, and the problems that need an operator

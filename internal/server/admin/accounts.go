@@ -2,17 +2,14 @@ package admin
 
 import (
 	"context"
-	"errors"
 	"time"
-
-	"github.com/parley-chat/parley/internal/util/coded"
-	"github.com/parley-chat/parley/region/accounts"
 )
 
-var (
-	setupLinkRoute = route{"/setup-link", fullAccess, operatorsOnly, confidential(jsonHandler((*Backend).setupLink))}
-	resetLinkRoute = route{"/reset-link", fullAccess, notAdministrator, confidential(jsonHandler((*Backend).resetLink))}
-	sendResetRoute = route{"/users/send-reset", fullAccess, anyUser, jsonHandler((*Backend).sendReset)}
+// The paths of the commands below.
+const (
+	SetupLinkPath = "/setup-link"
+	ResetLinkPath = "/reset-link"
+	SendResetPath = "/users/send-reset"
 )
 
 // Link is a one-time link.
@@ -22,88 +19,18 @@ type Link struct {
 	Warning string    `json:"warning,omitempty"` // why the link doesn't work yet
 }
 
-var errNoAccounts = errors.New("built-in accounts are off on this node: set auth.accounts.enabled")
-
 // SetupLink returns a link that creates the first administrator.
 func (c *Client) SetupLink(ctx context.Context) (Link, error) {
-	return call[Link](ctx, c, setupLinkRoute, struct{}{})
-}
-
-func (b *Backend) setupLink(ctx context.Context, _ struct{}) (Link, error) {
-	if !b.SignIn.HasAccounts() {
-		return Link{}, errNoAccounts
-	}
-	url, err := b.SignIn.SetupLink(ctx)
-	if err == nil && url == "" {
-		err = errors.New("there already is an administrator: see parley admin administrators, promote and reset-link")
-	}
-	link := Link{URL: url}
-	if b.LinkWarning != nil {
-		link.Warning = b.LinkWarning()
-	}
-	return link, err
+	return call[Link](ctx, c, SetupLinkPath, struct{}{})
 }
 
 // ResetLink returns a link with which a user replaces their password and passkeys.
 func (c *Client) ResetLink(ctx context.Context, user string) (Link, error) {
-	return call[Link](ctx, c, resetLinkRoute, userRequest{user})
-}
-
-// resetLink is the only command by which an administrator can get into another account. That leaves traces: the command
-// is audited, and using the link locks the user out.
-func (b *Backend) resetLink(ctx context.Context, req userRequest) (link Link, err error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	l, err := b.accountToReset(ctx, req.User)
-	if err != nil {
-		return link, err
-	}
-	link.URL, link.Expires, err = b.SignIn.ResetLink(ctx, l.User)
-	if errors.Is(err, accounts.ErrReadOnly) {
-		err = coded.Errorf(coded.Unavailable,
-			"The home region of %s is unavailable. Try again when it's back.", l.User)
-	}
-	return link, err
-}
-
-// accountToReset returns a user's built-in account, provided that it is active.
-func (b *Backend) accountToReset(ctx context.Context, user string) (*accounts.Login, error) {
-	if err := checkSignInName(user); err != nil {
-		return nil, err
-	}
-	if !b.SignIn.HasAccounts() {
-		return nil, errNoAccounts
-	}
-
-	l, err := b.Region.Logins.Latest(ctx, user)
-	switch {
-	case errors.Is(err, accounts.ErrNoAccount):
-		return nil, coded.Errorf(coded.NotFound,
-			"%s has no built-in account, so there's no password to reset.", user)
-	case err == nil && l.IsDeactivated:
-		return nil, coded.Errorf(coded.Conflict, "%s is deactivated. Reactivate them first.", user)
-	}
-	return l, err
+	return call[Link](ctx, c, ResetLinkPath, UserRequest{user})
 }
 
 // SendReset e-mails a reset link to a user's confirmed address.
 func (c *Client) SendReset(ctx context.Context, user string) error {
-	_, err := call[struct{}](ctx, c, sendResetRoute, userRequest{user})
+	_, err := call[struct{}](ctx, c, SendResetPath, UserRequest{user})
 	return err
-}
-
-func (b *Backend) sendReset(ctx context.Context, req userRequest) (none struct{}, err error) {
-	const remedy = "Create a reset link instead."
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
-	defer cancel()
-	switch l, err := b.accountToReset(ctx, req.User); {
-	case err != nil:
-		return none, err
-	case !b.SignIn.SendsMail():
-		return none, coded.Errorf(coded.Conflict, "Email isn't set up on this server. %s", remedy)
-	case l.Email == "":
-		return none, coded.Errorf(coded.Conflict, "%s has no confirmed email address. %s", req.User, remedy)
-	default:
-		return none, b.SignIn.MailResetLink(ctx, l)
-	}
 }

@@ -1,34 +1,26 @@
 package admin
 
 import (
-	"cmp"
 	"context"
 	"time"
-
-	"github.com/parley-chat/parley/internal/server/hosting"
-	"github.com/parley-chat/parley/internal/util/coded"
-	"github.com/parley-chat/parley/internal/util/progress"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
-	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/regioncall"
-	"github.com/parley-chat/parley/region/shard"
 )
 
-var (
-	banRoute   = route{"/rooms/ban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).ban)}
-	unbanRoute = route{"/rooms/unban", fullAccess, roomsOnly | anyUser, jsonHandler((*Backend).unban)}
-	bansRoute  = route{"/rooms/bans", readAccess, roomsOnly, jsonHandler((*Backend).bans)}
-	bansCall   = regioncall.DeclareJSON("bans", (*Backend).bansHere, listTimeout)
+// The paths of the commands below.
+const (
+	BanPath   = "/rooms/ban"
+	UnbanPath = "/rooms/unban"
+	BansPath  = "/rooms/bans"
 )
 
-type banRequest struct {
+// BanRequest is the request of Client.Ban.
+type BanRequest struct {
 	Room            string `json:"room"`
 	User            string `json:"user"`
 	KeepInvitations bool   `json:"keep_invitations,omitempty"`
 }
 
-type unbanRequest struct {
+// UnbanRequest is the request of Client.Unban.
+type UnbanRequest struct {
 	Room string `json:"room"`
 	User string `json:"user"`
 }
@@ -53,105 +45,20 @@ type BanResult struct {
 
 // Ban removes a user and their bots from a room, and keeps them out.
 func (c *Client) Ban(ctx context.Context, room, user string) (BanResult, error) {
-	return call[BanResult](ctx, c, banRoute, banRequest{Room: room, User: user})
+	return call[BanResult](ctx, c, BanPath, BanRequest{Room: room, User: user})
 }
 
 // BanKeepingInvitations is like Ban, but keeps the invitations by which the user has joined the room.
 func (c *Client) BanKeepingInvitations(ctx context.Context, room, user string) (BanResult, error) {
-	return call[BanResult](ctx, c, banRoute, banRequest{Room: room, User: user, KeepInvitations: true})
+	return call[BanResult](ctx, c, BanPath, BanRequest{Room: room, User: user, KeepInvitations: true})
 }
 
 // Unban lifts a ban, whoever has imposed it.
 func (c *Client) Unban(ctx context.Context, room, user string) (BanResult, error) {
-	return call[BanResult](ctx, c, unbanRoute, unbanRequest{room, user})
+	return call[BanResult](ctx, c, UnbanPath, UnbanRequest{room, user})
 }
 
 // Bans returns a page of the users who are banned from a room.
 func (c *Client) Bans(ctx context.Context, req MembersRequest) (BanPage, error) {
-	return call[BanPage](ctx, c, bansRoute, req)
-}
-
-func (b *Backend) ban(ctx context.Context, req banRequest) (none struct{}, err error) {
-	conv, err := hosting.ParseRoom(req.Room)
-	if err != nil {
-		return none, err
-	}
-	if err := hosting.CheckUser(req.User); err != nil {
-		return none, err
-	}
-	if b.isUnknown(ctx, req.User) { // a ban must not wait for the user's home
-		return none, coded.Errorf(coded.NotFound, "There is no user named %s.", req.User)
-	}
-	return none, b.Region.Rooms.Ban(ctx, conv, req.User, req.KeepInvitations)
-}
-
-func (b *Backend) unban(ctx context.Context, req unbanRequest) (result BanResult, err error) {
-	conv, err := hosting.ParseRoom(req.Room)
-	if err = cmp.Or(err, hosting.CheckUser(req.User)); err != nil {
-		return result, err
-	}
-	if err := b.Region.Rooms.Administer(ctx, conv, event.BanSetting(req.User, false)); err != nil {
-		return result, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
-	defer cancel()
-	return BanResult{Unknown: b.isUnknown(ctx, req.User)}, nil
-}
-
-// bans asks the region to which a ban would go. Any former replica of an empty room would respond, with older bans.
-func (b *Backend) bans(ctx context.Context, req MembersRequest) (page *BanPage, err error) {
-	conv, err := hosting.ParseRoom(req.Room)
-	if err != nil {
-		return nil, err
-	}
-	ctx, cancel := progress.WithTimeout(ctx, listTimeout)
-	defer cancel()
-	region, err := b.Region.Rooms.RegionOf(ctx, conv)
-	if region != "" && err == nil {
-		page, err = bansCall.In(ctx, b, region, req)
-	}
-	if page == nil && err == nil {
-		err = hosting.NoRoom(b.RegionName)
-	}
-	return page, err
-}
-
-// bansHere returns nil if this region does not follow the room.
-func (b *Backend) bansHere(ctx context.Context, req MembersRequest) (*BanPage, error) {
-	conv, err := hosting.ParseRoom(req.Room)
-	if err != nil {
-		return nil, err
-	}
-
-	v, err := b.followedHere(ctx, conv)
-	if v == nil || v.Kind != event.ConvRoom || v.Settings.IsDeleted() {
-		return nil, err
-	}
-
-	q := &logpb.ListQuery{Kind: logpb.ListQuery_BANS, Of: conv[:]}
-	found, err := queryShards(ctx, []shard.Shard{b.Region.ShardOf(conv)}, q, req.page())
-	if err != nil {
-		return nil, err
-	}
-
-	page := &BanPage{Bans: []Ban{}}
-	found, page.Next = cutPage(found, req.page(), (*logpb.Listed).GetKey)
-	for _, item := range found {
-		ban := item.GetBan().InForce()
-		page.Bans = append(page.Bans, Ban{User: item.GetKey(), By: ban.GetBy(), Time: fromMillis(ban.Time())})
-	}
-	return page, nil
-}
-
-// followedHere returns a conversation if the asking region may see it, and it has a member here, is kept open here, or
-// is closed for good. Otherwise it returns nil.
-func (b *Backend) followedHere(ctx context.Context, conv event.Conv) (*state.View, error) {
-	v, err := b.Conversation(ctx, conv)
-	if err != nil || v == nil || !b.Region.Zones.MayHold(regioncall.AskingRegion(ctx), v.Zone) {
-		return nil, err
-	}
-	if isClosed := v.MemberCount == 0 && !v.Settings.IsPublic(); !v.NeedsReplica && !v.IsKeptOpen() && !isClosed {
-		return nil, nil
-	}
-	return v, nil
+	return call[BanPage](ctx, c, BansPath, req)
 }

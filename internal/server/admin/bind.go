@@ -1,20 +1,12 @@
 package admin
 
-import (
-	"context"
-	"errors"
-	"fmt"
+import "context"
 
-	"github.com/parley-chat/parley/internal/server/hosting"
-	"github.com/parley-chat/parley/region/commitlog/state"
+// The paths of the commands below.
+const (
+	BindPath   = "/bind"
+	UnbindPath = "/unbind"
 )
-
-var (
-	bindRoute   = route{"/bind", fullAccess, operatorsOnly, jsonHandler((*Backend).bind)}
-	unbindRoute = route{"/unbind", fullAccess, operatorsOnly, jsonHandler((*Backend).unbind)}
-)
-
-var errNoIssuer = errors.New("single sign-on is not configured on this node: set auth.oidc.issuer")
 
 // BindRequest names an account, and a person's ID at the OpenID provider.
 type BindRequest struct {
@@ -34,39 +26,7 @@ type BindResult struct {
 
 // Bind links an account to a single sign-on identity.
 func (c *Client) Bind(ctx context.Context, req BindRequest) (BindResult, error) {
-	return call[BindResult](ctx, c, bindRoute, req)
-}
-
-func (b *Backend) bind(ctx context.Context, req BindRequest) (BindResult, error) {
-	result := BindResult{Issuer: b.SignIn.IssuerURL()}
-	if err := checkSignInName(req.User); err != nil {
-		return result, err
-	}
-	switch {
-	case req.Subject == "":
-		return result, errors.New("subject: empty: want the person's ID at the OpenID provider")
-	case result.Issuer == "":
-		return result, errNoIssuer
-	}
-	if err := b.checkClock(); err != nil {
-		return result, err
-	}
-
-	old, err := b.Region.Bindings.Binding(ctx, req.User)
-	if err != nil {
-		return result, err
-	}
-	result.IsNew = old == nil
-	result.Replaced = state.IsBound(old) &&
-		string(old.GetSubject()) != string(state.HashSubject(result.Issuer, req.Subject))
-
-	if err := b.Region.Bindings.Bind(ctx, req.User, result.Issuer, req.Subject); err != nil || !result.Replaced {
-		return result, err
-	}
-
-	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User}) // the binding has revoked the tokens in one shard only
-	result.Pending, result.Remains = revoked.Pending, revoked.Remains
-	return result, err
+	return call[BindResult](ctx, c, BindPath, req)
 }
 
 // UnbindRequest names one account, or an issuer for all of its accounts.
@@ -85,55 +45,5 @@ type UnbindResult struct {
 
 // Unbind removes the link between accounts and their single sign-on identities.
 func (c *Client) Unbind(ctx context.Context, req UnbindRequest) (UnbindResult, error) {
-	return callWithoutTimeout[UnbindResult](ctx, c, unbindRoute, req)
-}
-
-func (b *Backend) unbind(ctx context.Context, req UnbindRequest) (result UnbindResult, err error) {
-	if (req.User == "") == (req.Issuer == "") {
-		return result, errors.New("want either user or issuer")
-	}
-	if err := b.checkClock(); err != nil {
-		return result, err
-	}
-
-	if req.Issuer != "" {
-		result.Accounts, err = b.Region.Bindings.UnbindIssuer(ctx, req.Issuer)
-		if err == nil && result.Accounts == 0 {
-			err = fmt.Errorf("issuer: no account is bound to %q: want the URL exactly as it was in auth.oidc.issuer",
-				req.Issuer)
-		}
-		return result, err
-	}
-
-	if err := checkSignInName(req.User); err != nil {
-		return result, err
-	}
-
-	old, err := b.Region.Bindings.Binding(ctx, req.User)
-	if err != nil {
-		return result, err
-	}
-	if !state.IsBound(old) {
-		return result, fmt.Errorf("user: %s is not bound: check the name", req.User)
-	}
-
-	// Revoking first keeps the previous person's clients from binding the account again.
-	revoked, err := b.revoke(ctx, RevokeRequest{User: req.User})
-	if err != nil {
-		return result, err
-	}
-
-	result = UnbindResult{Accounts: 1, Pending: revoked.Pending, Remains: revoked.Remains}
-	return result, b.Region.Bindings.Unbind(ctx, req.User)
-}
-
-// checkSignInName returns an error unless a built-in or single sign-on account can have a name.
-func checkSignInName(user string) error {
-	if err := hosting.CheckUser(user); err != nil {
-		return err
-	}
-	if state.MayBeBot(user) {
-		return fmt.Errorf("user: %s is a bot, or signs in with an app's tokens: want a name without a colon", user)
-	}
-	return nil
+	return callWithoutTimeout[UnbindResult](ctx, c, UnbindPath, req)
 }

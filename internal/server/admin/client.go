@@ -37,10 +37,10 @@ const WrongPortHint = "use the admin.listen port, 9080 by default"
 var ErrInvalidURL = errors.New("want a URL such as " + DefaultURL)
 
 // ErrReadOnly is returned if a request needs full access, and the credential is read-only.
-var ErrReadOnly = errors.New(readOnlyCredential)
+var ErrReadOnly = errors.New(ReadOnlyCredential)
 
-// requestTimeout limits requests whose duration does not depend on the amount of data.
-const requestTimeout = time.Minute
+// RequestTimeout limits requests whose duration does not depend on the amount of data.
+const RequestTimeout = time.Minute
 
 // directClient ignores HTTP_PROXY and redirects, so that the credential and the request go only to Client.URL.
 var directClient = &http.Client{
@@ -51,8 +51,8 @@ var directClient = &http.Client{
 	CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
 }
 
-// nodeHeader marks the responses of an admin listener.
-const nodeHeader = "Parley-Admin"
+// NodeHeader marks the responses of an admin listener.
+const NodeHeader = "Parley-Admin"
 
 // LocalURL returns the URL at which commands on a node's machine reach the address in its admin.listen.
 func LocalURL(listen string) string {
@@ -67,14 +67,14 @@ func LocalURL(listen string) string {
 }
 
 // call sends a request, and returns the JSON response.
-func call[Response any](ctx context.Context, c *Client, r route, req any) (Response, error) {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+func call[Response any](ctx context.Context, c *Client, path string, req any) (Response, error) {
+	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
-	return callWithoutTimeout[Response](ctx, c, r, req)
+	return callWithoutTimeout[Response](ctx, c, path, req)
 }
 
-func callWithoutTimeout[Response any](ctx context.Context, c *Client, r route, req any) (resp Response, err error) {
-	body, err := c.post(ctx, r, req)
+func callWithoutTimeout[Response any](ctx context.Context, c *Client, path string, req any) (resp Response, err error) {
+	body, err := c.post(ctx, path, req)
 	if err != nil {
 		return resp, err
 	}
@@ -87,32 +87,32 @@ func callWithoutTimeout[Response any](ctx context.Context, c *Client, r route, r
 }
 
 // post sends a request, and returns the response body, which may be large. The caller closes it.
-func (c *Client) post(ctx context.Context, r route, req any) (io.ReadCloser, error) {
+func (c *Client) post(ctx context.Context, path string, req any) (io.ReadCloser, error) {
 	body, err := json.Marshal(req)
 	if err != nil {
 		return nil, err
 	}
-	return c.send(ctx, r, http.Header{}, bytes.NewReader(body))
+	return c.send(ctx, path, http.Header{}, bytes.NewReader(body))
 }
 
 // send is post for any header and body.
-func (c *Client) send(ctx context.Context, r route, header http.Header, body io.Reader) (io.ReadCloser, error) {
+func (c *Client) send(ctx context.Context, path string, header http.Header, body io.Reader) (io.ReadCloser, error) {
 	base, err := url.Parse(c.URL)
 	if err != nil || base.Scheme != "http" || base.Host == "" {
 		return nil, fmt.Errorf("--admin %s: %w", c.URL, ErrInvalidURL)
 	}
 
-	secret, err := credentialFromEnvironment()
+	secret, err := CredentialFromEnvironment()
 	if err != nil {
 		return nil, err
 	}
-	if secret == "" && !slices.Contains(openPaths, r.path) {
+	if secret == "" && !slices.Contains(OpenPaths, path) {
 		var address string
 		secret, address = c.findOwnCredential(ctx, base)
 		base.Host = cmp.Or(address, base.Host)
 	}
 
-	path, query, _ := strings.Cut(r.path, "?")
+	path, query, _ := strings.Cut(path, "?")
 	base.RawQuery = query
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, base.JoinPath(path).String(), body)
 	if err != nil {
@@ -120,9 +120,9 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 	}
 	request.Header = header
 	request.Header.Set("Content-Type", "application/json")
-	request.Header.Set(exactUserHeader, "true")
+	request.Header.Set(ExactUserHeader, "true")
 	if !c.IsExact {
-		request.Header.Set(checkUserHeader, "true")
+		request.Header.Set(CheckUserHeader, "true")
 	}
 	if secret != "" {
 		request.Header.Set("Authorization", "Bearer "+secret)
@@ -133,34 +133,34 @@ func (c *Client) send(ctx context.Context, r route, header http.Header, body io.
 		return nil, fmt.Errorf("cannot reach the node in --admin (any node in the region will do): %w", err)
 	}
 
-	isNode := response.Header.Get(nodeHeader) != ""
+	isNode := response.Header.Get(NodeHeader) != ""
 	if response.StatusCode < 300 && (isNode || !strings.HasPrefix(response.Header.Get("Content-Type"), "text/html")) {
 		return response.Body, nil
 	}
 
 	text, err := io.ReadAll(io.LimitReader(response.Body, 4096))
-	return nil, errors.Join(err, response.Body.Close(), c.explain(r, response, strings.TrimSpace(string(text))))
+	return nil, errors.Join(err, response.Body.Close(), c.explain(path, response, strings.TrimSpace(string(text))))
 }
 
 func (c *Client) httpClient() *http.Client { return cmp.Or(c.HTTP, directClient) }
 
 // explain returns the error for the body of a failed response. It recognizes requests that went to the wrong port, and
 // names any server that may not be a node.
-func (c *Client) explain(r route, response *http.Response, message string) error {
+func (c *Client) explain(path string, response *http.Response, message string) error {
 	switch message {
 	case "404 page not found": // from net/http
-		if r.path == wanRoute.path {
+		if path == WANPath {
 			return fmt.Errorf("%s is not a parley dev node: set --admin to its client port plus 1000", c.URL)
 		}
 		return fmt.Errorf("%s does not support this command (404 Not Found): "+
 			"set --admin to the admin.listen address of a node that runs this version", c.URL)
-	case readOnlyCredential:
+	case ReadOnlyCredential:
 		return ErrReadOnly
 	case "404 not found", "Client sent an HTTP request to an HTTPS server.": // from package web, and with edge.tls
 		return errors.New("this is the edge.listen port: " + WrongPortHint)
 	}
 
-	if response.Header.Get(nodeHeader) != "" || strings.HasSuffix(message, WrongPortHint) {
+	if response.Header.Get(NodeHeader) != "" || strings.HasSuffix(message, WrongPortHint) {
 		return errors.New(message)
 	}
 

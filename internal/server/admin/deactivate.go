@@ -1,23 +1,15 @@
 package admin
 
-import (
-	"cmp"
-	"context"
-	"errors"
-	"fmt"
-	"time"
+import "context"
 
-	"github.com/parley-chat/parley/internal/server/hosting"
-	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/accounts"
+// The paths of the commands below.
+const (
+	DeactivatePath = "/deactivate"
+	ReactivatePath = "/reactivate"
 )
 
-var (
-	deactivateRoute = route{"/deactivate", fullAccess, notSelf, jsonHandler((*Backend).deactivate)}
-	reactivateRoute = route{"/reactivate", fullAccess, anyUser, jsonHandler((*Backend).reactivate)}
-)
-
-type deactivateRequest struct {
+// DeactivateRequest is the request of Client.Deactivate.
+type DeactivateRequest struct {
 	User            string `json:"user"`
 	KeepInvitations bool   `json:"keep_invitations,omitempty"`
 }
@@ -31,90 +23,15 @@ type AccountResult struct {
 
 // Deactivate locks a user out of all regions.
 func (c *Client) Deactivate(ctx context.Context, user string) (AccountResult, error) {
-	return call[AccountResult](ctx, c, deactivateRoute, deactivateRequest{User: user})
+	return call[AccountResult](ctx, c, DeactivatePath, DeactivateRequest{User: user})
 }
 
 // DeactivateKeepingInvitations is like Deactivate, but keeps the invitations by which the user has joined rooms.
 func (c *Client) DeactivateKeepingInvitations(ctx context.Context, user string) (AccountResult, error) {
-	return call[AccountResult](ctx, c, deactivateRoute, deactivateRequest{User: user, KeepInvitations: true})
-}
-
-func (b *Backend) deactivate(ctx context.Context, req deactivateRequest) (AccountResult, error) {
-	err := b.applyDeactivation(ctx, req)
-	if err != nil && !errors.Is(err, accounts.ErrPending) {
-		return AccountResult{}, err
-	}
-
-	result := b.describeAccountChange(ctx, req.User)
-	if err != nil {
-		result.Pending = append(result.Pending, PendingRegion{Region: b.RegionName, Why: err.Error()})
-		sortPending(result.Pending)
-	}
-	return result, nil
-}
-
-// deactivateAccount deactivates a user as part of another command.
-func (b *Backend) deactivateAccount(ctx context.Context, user string) error {
-	if err := b.applyDeactivation(ctx, deactivateRequest{User: user}); !errors.Is(err, accounts.ErrPending) {
-		return err
-	}
-	return nil
-}
-
-// applyDeactivation deactivates a user. It continues if the operator disconnects, so that no shard is left out.
-func (b *Backend) applyDeactivation(ctx context.Context, req deactivateRequest) error {
-	if err := cmp.Or(hosting.CheckUser(req.User), b.checkClock()); err != nil {
-		return err
-	}
-
-	deactivate := b.Region.Accounts.Deactivate
-	if req.KeepInvitations {
-		deactivate = b.Region.Accounts.DeactivateKeepingInvitations
-	}
-
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), requestTimeout)
-	defer cancel()
-	return explainIncomplete(deactivate(ctx, req.User, b.Cluster.Time()))
+	return call[AccountResult](ctx, c, DeactivatePath, DeactivateRequest{User: user, KeepInvitations: true})
 }
 
 // Reactivate lets a deactivated user sign in again.
 func (c *Client) Reactivate(ctx context.Context, user string) (AccountResult, error) {
-	return call[AccountResult](ctx, c, reactivateRoute, userRequest{user})
-}
-
-func (b *Backend) reactivate(ctx context.Context, req userRequest) (AccountResult, error) {
-	if err := cmp.Or(hosting.CheckUser(req.User), b.checkClock()); err != nil {
-		return AccountResult{}, err
-	}
-	now := b.Cluster.Time()
-	nextSecond := time.Now().Add(now.Truncate(time.Second).Add(time.Second).Sub(now))
-	wasDeactivated, err := b.Region.Accounts.Reactivate(ctx, req.User, now)
-	if err != nil {
-		return AccountResult{}, explainIncomplete(err)
-	}
-	result := b.describeAccountChange(ctx, req.User)
-	result.Unchanged = !wasDeactivated
-	retry.Sleep(ctx, time.Until(nextSecond)) // a deactivation in this second has revoked all tokens issued during it
-	return result, nil
-}
-
-// explainIncomplete adds the remedy to the error of a change that only some shards may have applied.
-func explainIncomplete(err error) error {
-	if err == nil || errors.Is(err, accounts.ErrPending) {
-		return err
-	}
-	return fmt.Errorf("incomplete: run the same command again: %w", err)
-}
-
-// describeAccountChange asks the other regions whether they can apply an account change now.
-func (b *Backend) describeAccountChange(ctx context.Context, user string) (result AccountResult) {
-	ctx, cancel := context.WithTimeout(ctx, otherRegionsTimeout)
-	defer cancel()
-	for name, err := range b.Region.Peers.Unreachable(ctx) {
-		why := err.Error() + ". The region will apply the change once it is reachable"
-		result.Pending = append(result.Pending, PendingRegion{Region: name, Why: why})
-	}
-	sortPending(result.Pending)
-	result.Unknown = b.isUnknown(ctx, user)
-	return result
+	return call[AccountResult](ctx, c, ReactivatePath, UserRequest{user})
 }

@@ -6,24 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"time"
-
-	"github.com/parley-chat/parley/internal/server/admin/adminpb"
-	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/region/querypb"
 )
 
-var (
-	debugRoute  = route{"/debug", fullAccess, operatorsOnly, confidential((*Backend).debug)}
-	captureCall = nodeCall[time.Duration, Capture]{adminpb.Node_Capture_FullMethodName, (*Backend).capture}
-)
+// DebugPath is the path of the command below.
+const DebugPath = "/debug"
 
 const (
 	// MaxDebugDuration is the longest CPU profile.
 	MaxDebugDuration = 5 * time.Minute
-	// captureGrace is how long a node may take for a part, besides profiling. The node that asks waits twice that.
-	captureGrace = 10 * time.Second
+	// CaptureGrace is how long a node may take for a part, besides profiling. The node that asks waits twice that.
+	CaptureGrace = 10 * time.Second
 	// maxDebugBytes limits what a client reads from all nodes together.
 	maxDebugBytes = 256 << 20
 )
@@ -55,10 +48,10 @@ type Capture struct {
 
 // Debug captures the nodes in parallel, and calls handle for each part as it arrives.
 func (c *Client) Debug(ctx context.Context, req DebugRequest, handle func(Capture)) error {
-	ctx, cancel := context.WithTimeout(ctx, req.Duration+4*captureGrace+requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, req.Duration+4*CaptureGrace+RequestTimeout)
 	defer cancel()
 
-	body, err := c.post(ctx, debugRoute, req)
+	body, err := c.post(ctx, DebugPath, req)
 	if err != nil {
 		return err
 	}
@@ -78,68 +71,4 @@ func (c *Client) Debug(ctx context.Context, req DebugRequest, handle func(Captur
 			return err
 		}
 	}
-}
-
-func (b *Backend) debug(w http.ResponseWriter, r *http.Request) {
-	var req DebugRequest
-	if err := decodeStrictly(r.Body, &req); err != nil {
-		failWithStatus(w, r, err, http.StatusBadRequest)
-		return
-	}
-
-	nodes, err := b.selectNodes(r.Context(), req.Nodes)
-	if err = errors.Join(req.Check(), err); err != nil {
-		fail(w, r, err)
-		return
-	}
-
-	send := streamLines[Capture](w)
-	collect := func(nodes []string, duration time.Duration) (remaining []string) {
-		ask := func(ctx context.Context, node string) (Capture, error) {
-			return captureCall.on(ctx, b, node, duration)
-		}
-		for _, a := range fanout.Stream(r.Context(), duration+2*captureGrace, nodes, ask) {
-			a.Value.Node = a.From
-			if a.Err != nil {
-				a.Value.Why = a.Err.Error()
-			} else if duration < req.Duration {
-				a.Value.HasMore, remaining = true, append(remaining, a.From)
-			}
-			send(a.Value)
-		}
-		return remaining
-	}
-
-	collect(collect(nodes, 0), req.Duration)
-}
-
-// Capture implements the gRPC service.
-func (s *NodeService) Capture(ctx context.Context, q *querypb.CallRequest) (*querypb.CallReply, error) {
-	return captureCall.serve(ctx, s, q)
-}
-
-// capture returns this node's CPU profile or, without a duration, its snapshot. The status may wait for a lock or a
-// disk, which must not hold up the goroutines that would show why.
-func (b *Backend) capture(ctx context.Context, duration time.Duration) Capture {
-	duration = min(duration, MaxDebugDuration)
-	ctx, cancel := context.WithTimeout(ctx, duration+captureGrace)
-	defer cancel()
-
-	if duration > 0 {
-		return b.Nodes.process.Capture(ctx, duration)
-	}
-
-	statuses := make(chan *Status, 1)
-	go func() {
-		s, _ := b.status(ctx, struct{}{}) // it never fails
-		statuses <- &s
-	}()
-	c := b.Nodes.process.Capture(ctx, 0)
-
-	select {
-	case c.Status = <-statuses:
-	case <-time.After(2 * StatusTimeout):
-		c.Missing["status"] = "timed out"
-	}
-	return c
 }

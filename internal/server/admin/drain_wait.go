@@ -7,13 +7,10 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/retry"
-	"github.com/parley-chat/parley/region/regioncall"
 )
 
-var (
-	drainProgressRoute = route{"/drain/progress", readAccess, operatorsOnly, jsonHandler((*Backend).drainProgress)}
-	drainProgressCall  = regioncall.DeclareJSON("drain/progress", (*Backend).drainProgressHere, drainReplyTimeout)
-)
+// DrainProgressPath is the path of the command below.
+const DrainProgressPath = "/drain/progress"
 
 const (
 	// drainInterval is how often AwaitDrain counts the clients, and drainCheckInterval how often it repeats the checks.
@@ -24,46 +21,16 @@ const (
 	drainPatience = 15 * time.Second
 )
 
-// drainedRegion is a request that only names a region.
-type drainedRegion struct {
+// DrainedRegion is a request that only names a region.
+type DrainedRegion struct {
 	Region string `json:"region"`
 }
 
-// drainProgress is how far the drain of a region has got.
-type drainProgress struct {
+// DrainProgress is how far the drain of a region has got.
+type DrainProgress struct {
 	Clients  int    `json:"clients"`
 	Arrivals uint64 `json:"arrivals"`          // since the nodes started
 	Waiting  string `json:"waiting,omitempty"` // why more clients are about to leave
-}
-
-func (b *Backend) drainProgress(ctx context.Context, req drainedRegion) (drainProgress, error) {
-	if err := b.checkDrainable(req.Region); err != nil {
-		return drainProgress{}, err
-	}
-	return drainProgressCall.In(ctx, b, req.Region, struct{}{})
-}
-
-func (b *Backend) drainProgressHere(ctx context.Context, _ struct{}) (p drainProgress, _ error) {
-	if b.Region.Peers.Drain(b.RegionName) == nil {
-		return p, fmt.Errorf("%s doesn't know of the drain, or it was undone", b.RegionName)
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, StatusTimeout)
-	defer cancel()
-	for _, n := range b.Report.Region(ctx).Nodes {
-		p.Clients += n.Clients
-		p.Arrivals += n.Arrivals
-	}
-
-	standby := b.Region.Standby.Name()
-	switch {
-	case !b.Region.Peers.IsDrainDue(b.RegionName):
-		leaveAt := time.UnixMilli(b.Region.Peers.Drain(b.RegionName).GetLeaveAt()).UTC()
-		p.Waiting = "waiting until " + leaveAt.Format(time.TimeOnly) + " UTC, when DNS answers have expired"
-	case standby != "" && b.whyStandbyWontServe() == "" && b.Region.Failovers.Lost()[b.RegionName] == "":
-		p.Waiting = "waiting for " + standby + " to catch up and take over"
-	}
-	return p, nil
 }
 
 // AwaitDrain waits until the clients of a drained region have left or have stopped leaving, and until whatever would
@@ -109,10 +76,10 @@ type drainWait struct {
 
 // awaitClients returns once no client has left for a while.
 func (w *drainWait) awaitClients(ctx context.Context) error {
-	fewest := drainProgress{Clients: math.MaxInt}
+	fewest := DrainProgress{Clients: math.MaxInt}
 	fewestAt := time.Now()
 	for answeredAt := time.Now(); retry.Sleep(ctx, drainInterval); {
-		p, err := call[drainProgress](ctx, w.client, drainProgressRoute, drainedRegion{w.region})
+		p, err := call[DrainProgress](ctx, w.client, DrainProgressPath, DrainedRegion{w.region})
 		if err != nil && time.Since(answeredAt) > drainPatience {
 			return fmt.Errorf("the drain is recorded, but its progress is unknown: %w", err)
 		}

@@ -1,13 +1,9 @@
 package admin
 
-import (
-	"context"
-	"fmt"
+import "context"
 
-	"github.com/parley-chat/parley/region/event"
-)
-
-var failoverRoute = route{"/failover", fullAccess, operatorsOnly, jsonHandler((*Backend).failover)}
+// FailoverPath is the path of the command below.
+const FailoverPath = "/failover"
 
 // FailoverRequest names the region whose users the standby is to serve, or with Back to stop serving.
 type FailoverRequest struct {
@@ -18,13 +14,6 @@ type FailoverRequest struct {
 
 // Failover overrides the decision of a standby. The client's node must be in the standby region.
 func (c *Client) Failover(ctx context.Context, req FailoverRequest) error {
-	_, err := call[struct{}](ctx, c, failoverRoute, req)
+	_, err := call[struct{}](ctx, c, FailoverPath, req)
 	return err
-}
-
-func (b *Backend) failover(ctx context.Context, req FailoverRequest) (struct{}, error) {
-	if err := event.CheckRegion(req.Region); err != nil {
-		return struct{}{}, fmt.Errorf("region: %w", err)
-	}
-	return struct{}{}, b.Region.Failovers.Set(ctx, req.Region, !req.Back, !req.Back || req.Hold)
 }

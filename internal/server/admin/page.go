@@ -2,16 +2,7 @@ package admin
 
 import (
 	"cmp"
-	"context"
 	"fmt"
-	"slices"
-	"strings"
-	"time"
-
-	"github.com/parley-chat/parley/internal/slo/probe"
-	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/shard"
 )
 
 const (
@@ -19,8 +10,6 @@ const (
 	// MaxPageSize is the largest PageRequest.Limit.
 	MaxPageSize   = 200
 	maxQueryBytes = 200
-	// listTimeout is how long a region may take for its part of a page.
-	listTimeout = 8 * time.Second
 )
 
 // PageRequest selects a page of a list.
@@ -39,7 +28,8 @@ type Page struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 }
 
-func (req PageRequest) check() error {
+// Check returns an error if a field is out of range.
+func (req PageRequest) Check() error {
 	switch {
 	case req.Limit < 0 || req.Limit > MaxPageSize:
 		return fmt.Errorf("limit: %d: want 1 to %d", req.Limit, MaxPageSize)
@@ -49,40 +39,5 @@ func (req PageRequest) check() error {
 	return nil
 }
 
-func (req PageRequest) size() int { return cmp.Or(req.Limit, defaultPageSize) }
-
-// listShards returns the items of a page in order, and one more if there is another page.
-func listShards(
-	ctx context.Context, shards []shard.Shard, kind logpb.ListQuery_Kind, req PageRequest,
-) ([]*logpb.Listed, error) {
-	return queryShards(ctx, shards, &logpb.ListQuery{Kind: kind, Except: probe.UserPrefix}, req)
-}
-
-// queryShards is listShards for any query. It sets the fields of q that select the page.
-func queryShards(
-	ctx context.Context, shards []shard.Shard, q *logpb.ListQuery, req PageRequest,
-) ([]*logpb.Listed, error) {
-	if err := req.check(); err != nil {
-		return nil, err
-	}
-
-	q.Words, q.After = strings.Fields(strings.ToLower(req.Query)), req.After
-	q.Limit = uint32(req.size() + 1)
-	list := func(ctx context.Context, sh shard.Shard) ([]*logpb.Listed, error) { return sh.List(ctx, q) }
-	found, err := fanout.All(ctx, listTimeout, shards, list)
-	if err != nil {
-		return nil, err
-	}
-
-	all := slices.Concat(found...)
-	slices.SortFunc(all, func(a, b *logpb.Listed) int { return strings.Compare(a.GetKey(), b.GetKey()) })
-	return all[:min(len(all), req.size()+1)], nil
-}
-
-// cutPage returns the first page of sorted items, and the value of Page.Next.
-func cutPage[Item any](items []Item, req PageRequest, key func(Item) string) (page []Item, next string) {
-	if size := req.size(); size > 0 && len(items) > size {
-		return items[:size], key(items[size-1])
-	}
-	return items, ""
-}
+// Size returns the number of items on a full page.
+func (req PageRequest) Size() int { return cmp.Or(req.Limit, defaultPageSize) }

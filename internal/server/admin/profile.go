@@ -10,7 +10,7 @@ import (
 
 // CPUProfile records a node's CPU profile for a time, which is rounded to at least a second.
 func (c *Client) CPUProfile(ctx context.Context, d time.Duration) ([]byte, error) {
-	profile := route{path: fmt.Sprintf("/debug/pprof/profile?seconds=%.0f", max(d.Seconds(), 1))}
+	profile := fmt.Sprintf("/debug/pprof/profile?seconds=%.0f", max(d.Seconds(), 1))
 	body, err := c.post(ctx, profile, struct{}{})
 	if err != nil {
 		return nil, err

@@ -1,16 +1,9 @@
 package admin
 
-import (
-	"context"
-	"time"
+import "context"
 
-	"github.com/parley-chat/parley/region/regioncall"
-)
-
-var (
-	regionsRoute = route{"/regions", readAccess, noTarget, jsonHandler((*Backend).regions)}
-	statusCall   = regioncall.DeclareJSON("status", (*Backend).status, StatusTimeout+2*time.Second)
-)
+// RegionsPath is the path of the command below.
+const RegionsPath = "/regions"
 
 // RegionList has all regions, sorted by name.
 type RegionList struct {
@@ -33,21 +26,5 @@ type Problem struct {
 
 // Regions returns the state of all regions.
 func (c *Client) Regions(ctx context.Context) (RegionList, error) {
-	return call[RegionList](ctx, c, regionsRoute, struct{}{})
-}
-
-func (b *Backend) regions(ctx context.Context, _ struct{}) (list RegionList, _ error) {
-	for _, a := range statusCall.Everywhere(ctx, b, struct{}{}) {
-		summary := RegionSummary{Region: a.From, Problems: []Problem{}}
-		if a.Err != nil {
-			summary.Error = a.Err.Error()
-		} else {
-			summary.Status = &a.Value
-			for _, c := range b.Conditions(&a.Value) { // a region of 1.3.0 doesn't list them
-				summary.Problems = append(summary.Problems, Problem{Where: c.Subject, What: c.Text})
-			}
-		}
-		list.Regions = append(list.Regions, summary)
-	}
-	return list, nil
+	return call[RegionList](ctx, c, RegionsPath, struct{}{})
 }

@@ -6,28 +6,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"slices"
-	"strings"
 	"sync"
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/parley-chat/parley/internal/server/hosting"
-	"github.com/parley-chat/parley/internal/slo/probe"
-	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/homes"
 )
 
-var (
-	moveCandidatesRoute = route{
-		"/leaving",
-		// For a whole region, only a dry run leaves the home of new users unchanged.
-		readAccessIf(func(req RehomeRequest) bool { return req.Dry || req.User != "" }),
-		operatorsOnly,
-		jsonHandler((*Backend).moveCandidates),
-	}
-	moveRoute = route{"/move", fullAccess, operatorsOnly, (*Backend).move}
+// The paths of the commands below.
+const (
+	MoveCandidatesPath = "/leaving"
+	MovePath           = "/move"
 )
 
 // RehomeRequest names the users to move, and their new home region.
@@ -51,141 +40,24 @@ type MoveCandidates struct {
 // MoveCandidates returns the users to pass to MoveAll. With From, and unless it is a dry run, it also sends new users
 // to the new home. The client's node must be in the users' current home region.
 func (c *Client) MoveCandidates(ctx context.Context, req RehomeRequest) (MoveCandidates, error) {
-	return call[MoveCandidates](ctx, c, moveCandidatesRoute, req)
+	return call[MoveCandidates](ctx, c, MoveCandidatesPath, req)
 }
 
-func (b *Backend) moveCandidates(ctx context.Context, req RehomeRequest) (MoveCandidates, error) {
-	if err := event.CheckRegion(req.To); err != nil {
-		return MoveCandidates{}, fmt.Errorf("to: %w", err)
-	}
-	if req.To != b.RegionName && !b.Links.HasLink(req.To) {
-		return MoveCandidates{}, fmt.Errorf("to: %s has no link to region %q: want one of %s",
-			b.RegionName, req.To, strings.Join(append(b.Links.Names(), b.RegionName), ", "))
-	}
-	if err := b.Region.Peers.CheckInService(req.To); err != nil && req.To != b.RegionName { // that is an undo
-		return MoveCandidates{}, fmt.Errorf("to: %w", err)
-	}
-	if req.User == "" {
-		return b.candidatesOfRegion(ctx, req)
-	}
-	return b.candidatesOfUser(ctx, req.User, req.To)
-}
-
-// candidatesOfRegion returns all users of this region, except the users that parley probe signs in as.
-func (b *Backend) candidatesOfRegion(ctx context.Context, req RehomeRequest) (c MoveCandidates, err error) {
-	if req.From != b.RegionName {
-		return c, fmt.Errorf("from: this node is in %s: use a node in %q", b.RegionName, req.From)
-	}
-
-	if !req.Dry { // before the users are read, so that none is missed
-		if err := b.Region.Homes.SetNewUsersHome(ctx, req.To); err != nil {
-			return c, err
-		}
-		c.IncludesNew = true
-	}
-
-	people, moved, err := b.Region.Moves.UsersToMove(ctx, req.To)
-	if err != nil {
-		return c, err
-	}
-	people, moved = slices.DeleteFunc(people, probe.IsUser), slices.DeleteFunc(moved, probe.IsUser)
-
-	if req.Dry {
-		c.People, c.Refused, err = b.withinZones(ctx, people, req.To)
-		return c, err
-	}
-
-	c.People, c.Moved = slices.Concat(people, moved), moved
-	return c, nil
-}
-
-// withinZones returns the users who can move to a region, and the reasons why pinned rooms keep the others here.
-func (b *Backend) withinZones(ctx context.Context, users []string, to string) (movable, refused []string, err error) {
-	if len(b.Region.Zones.Names()) == 0 {
-		return users, nil, nil // saves a query for each user; the move itself still checks
-	}
-	for _, user := range users {
-		switch err := b.Region.Moves.CheckMove(ctx, user, to); {
-		case errors.Is(err, homes.ErrOutsideZone):
-			refused = append(refused, err.Error())
-		case err != nil:
-			return nil, nil, err
-		default:
-			movable = append(movable, user)
-		}
-	}
-	return movable, refused, nil
-}
-
-// candidatesOfUser returns a user and their bots.
-func (b *Backend) candidatesOfUser(ctx context.Context, user, to string) (MoveCandidates, error) {
-	home, err := b.HomeOf(ctx, user)
-	if err != nil {
-		return MoveCandidates{}, err
-	}
-	if home != b.RegionName && home != to && !b.Region.Moves.HasVanished(home) {
-		return MoveCandidates{}, fmt.Errorf("the home region of %s is %s: use a node in that region", user, home)
-	}
-
-	c := MoveCandidates{People: []string{user}}
-	for _, shard := range b.Region.Shards() {
-		views, err := shard.Conversations(ctx, user, 0)
-		if err != nil {
-			return c, err
-		}
-		c.Conversations += len(views)
-	}
-
-	bots, err := b.Region.UserShard(user).Bots(ctx, user)
-	for _, bot := range bots { // including removed ones, whose names their creator can reuse
-		home, homeErr := b.Region.Homes.Home(ctx, bot.GetUser())
-		err = errors.Join(err, homeErr)
-		if home == b.RegionName || home == to {
-			c.People = append(c.People, bot.GetUser())
-		}
-	}
-
-	for _, name := range c.People { // none of them moves unless all can
-		if err == nil && home != to {
-			err = b.Region.Moves.CheckMove(ctx, name, to)
-		}
-	}
-	return c, err
-}
-
-// moveStatus is a line of the response to a move: a stage or an error.
-type moveStatus struct {
+// MoveStatus is a line of the response to a move: a stage or an error.
+type MoveStatus struct {
 	Stage homes.Stage `json:"stage,omitempty"`
 	Error string      `json:"error,omitempty"`
 }
 
-// move moves one user, and reports each stage as it begins. It stops if the client disconnects.
-func (b *Backend) move(w http.ResponseWriter, r *http.Request) {
-	var req RehomeRequest
-	if err := json.NewDecoder(r.Body).Decode(&req); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	if err := hosting.CheckUser(req.User); err != nil {
-		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
-		return
-	}
-	send := streamLines[moveStatus](w)
-	err := b.Region.Moves.MoveUser(r.Context(), req.User, req.To, func(s homes.Stage) { send(moveStatus{Stage: s}) })
-	if err != nil {
-		send(moveStatus{Error: err.Error()})
-	}
-}
-
 // move moves one user, and waits until that is done.
 func (c *Client) move(ctx context.Context, user, to string, onStage func(homes.Stage)) error {
-	body, err := c.post(ctx, moveRoute, RehomeRequest{User: user, To: to})
+	body, err := c.post(ctx, MovePath, RehomeRequest{User: user, To: to})
 	if err != nil {
 		return err
 	}
 	defer func() { _ = body.Close() }() // it has been read
 
-	for lines, last := json.NewDecoder(body), (moveStatus{}); ; {
+	for lines, last := json.NewDecoder(body), (MoveStatus{}); ; {
 		switch err := lines.Decode(&last); {
 		case errors.Is(err, io.EOF) && last.Stage == homes.Done:
 			return nil

@@ -14,12 +14,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 )
 
-var votersRoute = route{
-	"/voters",
-	readAccessIf(func(req VotersChange) bool { return req == VotersChange{} }),
-	operatorsOnly,
-	jsonHandler((*Backend).voters),
-}
+// VotersPath is the path of the command below.
+const VotersPath = "/voters"
 
 // VotersChange names a node to add or remove. At most one field is set.
 type VotersChange struct {
@@ -32,21 +28,7 @@ type Voters []cluster.Voters
 
 // Voters applies a change, which may be empty, and returns the voters.
 func (c *Client) Voters(ctx context.Context, change VotersChange) (Voters, error) {
-	return call[Voters](ctx, c, votersRoute, change)
-}
-
-func (b *Backend) voters(ctx context.Context, change VotersChange) (Voters, error) {
-	switch {
-	case change.Add != "":
-		return b.Cluster.AddVoter(ctx, change.Add)
-	case change.Remove != "":
-		voters, err := b.Cluster.RemoveVoter(ctx, change.Remove)
-		if err != nil {
-			return nil, err
-		}
-		return voters, b.unlistFormerVoter(ctx, change.Remove)
-	}
-	return b.Cluster.Voters(ctx)
+	return call[Voters](ctx, c, VotersPath, change)
 }
 
 // votePollInterval is how often AddVoter checks whether the node has its vote.
@@ -72,7 +54,7 @@ func (c *Client) AddVoter(ctx context.Context, node string) (Voters, error) {
 		switch current, err := c.Voters(ctx, VotersChange{}); {
 		case err == nil:
 			voters, lastResponse = current, time.Now()
-		case time.Since(lastResponse) > requestTimeout:
+		case time.Since(lastResponse) > RequestTimeout:
 			return nil, fmt.Errorf("%s cannot vote yet: %w", node, err)
 		}
 	}
@@ -91,7 +73,7 @@ func (c *Client) WaitUntilRemoved(ctx context.Context, node string, progress fun
 		s, err := c.Status(ctx)
 		switch v := s.Placement.Voter(node); {
 		case err != nil || s.Placement == nil: // the node may be restarting
-			if time.Since(lastResponse) > requestTimeout {
+			if time.Since(lastResponse) > RequestTimeout {
 				return fmt.Errorf("%s may still have shards: %w", node,
 					cmp.Or(err, errors.New("the node that was asked does not know the placement")))
 			}

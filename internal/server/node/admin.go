@@ -5,7 +5,7 @@ import (
 	"net/http"
 
 	"github.com/parley-chat/parley/cluster/inventory"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/region/storage"
@@ -35,8 +35,8 @@ func (n *Node) serveOwnExport(w http.ResponseWriter, r *http.Request, user strin
 }
 
 // adminBackend returns what the admin API uses of a started node.
-func (n *Node) adminBackend() *admin.Backend {
-	return &admin.Backend{
+func (n *Node) adminBackend() *adminserver.Backend {
+	return &adminserver.Backend{
 		Host: hosting.Host{
 			Caller:     n.region.Peers.Caller(),
 			RegionName: n.cfg.Region,
@@ -86,6 +86,6 @@ func (n *Node) reloadAdmin(r *reload) {
 	inUse.CredentialsFile, inUse.ReadCredentialsFile = next.CredentialsFile, next.ReadCredentialsFile
 	inUse.Hosts = next.Hosts
 	// The rules depend on the address of the listener, which only inUse has for certain.
-	n.http.authorizer.SetRules(admin.NewRules(r.inUse, r.loaded.credentials, n.log))
+	n.http.authorizer.SetRules(adminserver.NewRules(r.inUse, r.loaded.credentials, n.log))
 	r.claim("admin.credentials_file", "admin.read_credentials_file", "admin.hosts")
 }

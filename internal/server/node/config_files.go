@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/edge/auth"
 	"github.com/parley-chat/parley/edge/signin"
 	"github.com/parley-chat/parley/internal/server/acme"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/text/textfile"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/backup"
@@ -34,7 +34,7 @@ type configFiles struct {
 	peerNetwork   transport.Network     // to other nodes, with mutual TLS if that is configured
 	peerTLS       *transport.TLSNetwork // the same network; nil without TLS
 	gossipKeys    [][]byte
-	credentials   admin.Credentials
+	credentials   adminserver.Credentials
 	backupTarget  backup.Target // nil without scheduled backups
 	fileStorage   files.Bucket  // nil if the region accepts no files
 	exportTargets []export.Target
@@ -76,7 +76,7 @@ func readConfigFiles(c *config.Config, network transport.Network, log *slog.Logg
 	var err error
 	f.gossipKeys, err = readGossipKeys(c.Gossip.KeyFile)
 	errs = append(errs, settingError("gossip.key_file", err))
-	f.credentials, err = admin.ReadCredentials(c.Admin)
+	f.credentials, err = adminserver.ReadCredentials(c.Admin)
 	errs = append(errs, err)
 
 	if c.Backup.To != "" {

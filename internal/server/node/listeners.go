@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/edge"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/server/h2"
 	"github.com/parley-chat/parley/internal/transport"
 )
@@ -95,7 +95,7 @@ func (n *Node) ownURL() string {
 // httpServers serve the edge, admin and metrics listeners.
 type httpServers struct {
 	clients, admin lateHandler
-	authorizer     *admin.Authorizer // in front of admin
+	authorizer     *adminserver.Authorizer // in front of admin
 	clientServer   *http.Server
 	all            []*http.Server
 	serving        sync.WaitGroup
@@ -105,12 +105,13 @@ type httpServers struct {
 func (n *Node) startHTTP() {
 	h := &n.http
 	h.admin.metrics = n.metrics.handler()
-	own, err := admin.WriteOwnCredential(n.cfg.DataDir, n.listeners.Admin.Addr())
+	own, err := adminserver.WriteOwnCredential(n.cfg.DataDir, n.listeners.Admin.Addr())
 	if err != nil { // clients can still be served, and status shows a disk's problem
 		n.log.Error("cannot write the node's admin credential: commands need one from admin.credentials_file",
 			"err", err)
 	}
-	h.authorizer = admin.NewAuthorizer(&h.admin, own, admin.NewRules(n.cfg, n.loaded.credentials, n.log), n.log)
+	rules := adminserver.NewRules(n.cfg, n.loaded.credentials, n.log)
+	h.authorizer = adminserver.NewAuthorizer(&h.admin, own, rules, n.log)
 	h.clientServer = h.serve(n.listeners.Edge, keepEventSources(n.limiter.handler(&h.clients)), n.log)
 	h.serve(n.listeners.Admin, h.authorizer, n.log)
 	if n.listeners.Metrics != nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/transporttest"
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
@@ -146,7 +146,7 @@ func TestOperatorsCommandOutlastsTheDeadlines(t *testing.T) {
 			_, _ = fmt.Fprint(w, "canceled: ", r.Context().Err())
 		})
 		cfg.Admin.Listen, cfg.Admin.Insecure = ":9080", true
-		authorizer := admin.NewAuthorizer(slow, admin.OwnCredential{}, admin.NewRules(cfg, admin.Credentials{}, quiet.Logger), quiet.Logger)
+		authorizer := adminserver.NewAuthorizer(slow, adminserver.OwnCredential{}, adminserver.NewRules(cfg, adminserver.Credentials{}, quiet.Logger), quiet.Logger)
 		serveForTest(t, l, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			r.RemoteAddr, r.Host = "127.0.0.1:1", "localhost"
 			authorizer.ServeHTTP(w, r)

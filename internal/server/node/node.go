@@ -22,7 +22,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/edge"
 	"github.com/parley-chat/parley/edge/signin"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/server/turn"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/internal/transport/wan"
@@ -113,7 +113,7 @@ type Node struct {
 	peerServer *grpc.Server // for other nodes and regions
 	report     *report.Reporter
 	calls      *regioncall.Server // on peerServer
-	nodeCalls  *admin.NodeService
+	nodeCalls  *adminserver.NodeService
 	commitLog  commitlog.Config
 	recovery   recovery
 	keyring    *keyring.Keyring                  // also without keys
@@ -146,7 +146,7 @@ type Node struct {
 	edge       *edge.Server
 	turn       *turn.Service
 	presence   *presence.Tracker
-	admin      *admin.Backend
+	admin      *adminserver.Backend
 	issuer     *signin.Issuer         // nil without single sign-on; changes with a reload
 	signInPage atomic.Pointer[string] // changes with a reload
 
@@ -203,7 +203,7 @@ func New(ctx context.Context, cfg *config.Config, opts Options) (_ *Node, err er
 	n.calls, n.peerServer = n.newPeerServer()
 	n.report = report.Register(n.peerServer, cfg.Node, n.members)
 	n.setInUse(cfg)
-	n.nodeCalls = admin.RegisterNodeService(n.peerServer, process{n})
+	n.nodeCalls = adminserver.RegisterNodeService(n.peerServer, process{n})
 
 	n.background.ctx, n.background.cancel = context.WithCancel(context.Background())
 	n.startHTTP()
@@ -222,7 +222,7 @@ func (n *Node) Start(ctx context.Context) error {
 	n.calls.Complete()
 	n.nodeCalls.SetBackend(n.admin, n.cluster.Conn)
 	n.http.clients.set(n.clientHandler())
-	n.http.admin.set(admin.Handler(n.admin, n.metrics.handler()))
+	n.http.admin.set(adminserver.Handler(n.admin, n.metrics.handler()))
 	return nil
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/cluster"
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
-	"github.com/parley-chat/parley/internal/server/admin"
+	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/server/status"
 )
@@ -15,7 +15,7 @@ import (
 // publishStartingStatus makes parley status and debug work while the node waits for each shard to have a leader.
 func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 	n.report.SetSources(n.coreStatus(c))
-	backend := &admin.Backend{
+	backend := &adminserver.Backend{
 		Host:       hosting.Host{RegionName: n.cfg.Region},
 		Node:       n.cfg.Node,
 		Report:     n.report,
@@ -23,7 +23,7 @@ func (n *Node) publishStartingStatus(c *cluster.Cluster) {
 		Conditions: status.Conditions,
 	}
 	n.nodeCalls.SetBackend(backend, c.Conn)
-	n.http.admin.set(admin.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
+	n.http.admin.set(adminserver.StartingHandler(backend, &lateHandler{metrics: n.metrics.handler()}))
 }
 
 // publishStatus sets what a started node reports for parley status.

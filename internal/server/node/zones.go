@@ -104,7 +104,7 @@ func (n *Node) placeOf(kind storage.Kind) func() storage.Place {
 // zonedStorage checks the storage of a started node against the zones of its pinned rooms.
 type zonedStorage struct{ node *Node }
 
-// BackupPlace implements admin.Storage.
+// BackupPlace implements adminserver.Storage.
 func (s zonedStorage) BackupPlace(zone string) (storage.Place, error) {
 	regionsAt := s.node.storage.Load().regionsAt
 	if zone != "" && len(regionsAt[zone]) == 0 {
@@ -113,7 +113,7 @@ func (s zonedStorage) BackupPlace(zone string) (storage.Place, error) {
 	return storage.Place{Kind: storage.Backup, Setting: "--zone", Zone: zone, Regions: regionsAt[zone]}, nil
 }
 
-// CopyShard implements admin.Storage.
+// CopyShard implements adminserver.Storage.
 func (s zonedStorage) CopyShard(ctx context.Context, shard int, to storage.Place) (io.ReadCloser, int64, error) {
 	n := s.node
 	if err := n.region.Zones.CheckStorage(ctx, to); err != nil { // all shards, so that no partial backup is written
@@ -138,7 +138,8 @@ var effectsOnStoredRooms = map[storage.Kind]string{
 	storage.Export: "This region has such rooms, and the target receives none of their events",
 }
 
-// Problems implements admin.Storage. It covers the pinned rooms in the commit log, and the zones that list the region.
+// Problems implements adminserver.Storage. It covers the pinned rooms in the commit log, and the zones that list the
+// region.
 func (s zonedStorage) Problems(ctx context.Context) (all []admin.StorageProblem) {
 	stored, _ := s.node.region.Zones.Stored(ctx) // the status reports a shard without a leader
 	declared := s.node.storage.Load()
