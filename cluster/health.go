@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/cluster/gossip"
 	"github.com/parley-chat/parley/internal/transport"
 	"github.com/parley-chat/parley/region/commitlog"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 )
 
 // Responding returns the other nodes that should be running, and whether each responds. These are the voters, and the
@@ -77,7 +77,7 @@ func (c *Cluster) Damage() error {
 
 // announceDamage tells the other nodes if damage is why this voter stops, because they can't ask it afterward.
 func (c *Cluster) announceDamage(cause error) error {
-	if state.DamageOf(cause) == nil {
+	if engine.DamageOf(cause) == nil {
 		return nil
 	}
 	return c.cfg.Members.UpdateSelf(func(n *gossip.Node) { n.Damaged = true })

@@ -195,7 +195,7 @@ func TestOnlyPackagesThatStoreDataCompilePebblesGenerics(t *testing.T) {
 		return bytes.Contains(compiled, []byte("pebble/v2/internal/manifest.(*"))
 	}
 	require.True(t, compilesGenerics("region/search"), "the symbol that this test looks for has changed")
-	require.False(t, compilesGenerics("internal/server/node"), "see region/commitlog/state/storage_engine.go")
+	require.False(t, compilesGenerics("internal/server/node"), "see region/commitlog/engine/reader.go")
 }
 
 func TestOnlyTheNodeImportsTheServerOfTheAdminAPI(t *testing.T) {

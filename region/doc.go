@@ -12,6 +12,7 @@
 //	event                         events, IDs, cursors and stamps (public)
 //	commitlog                     Raft groups, feeds, snapshots and recovery
 //	commitlog/state               the state machine, one file per feature
+//	commitlog/engine              its storage in Pebble: archives, restores and damaged files
 //	commitlog/internal/authority  resolves conflicting decisions about access
 //	commitlog/internal/raftlog    Raft's log on disk
 //	feature                       what needs which entry version, and in which regions

@@ -16,12 +16,12 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/parley-chat/parley/internal/util/atomicfile"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 )
 
 // Copy is a point-in-time copy of a shard's state. The caller reads and closes it.
 type Copy struct {
-	*state.Archive
+	*engine.Archive
 }
 
 // Copy copies the current state of the shard. Reading the copy does not block the shard.
@@ -67,7 +67,7 @@ func backupTerm(backup fs.FS, shard int) (uint64, error) {
 		return 0, err
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	return state.ReadTerm(f)
+	return engine.ReadTerm(f)
 }
 
 // BackupFile is the name of the file that describes a backup. It is written last: a folder without it is not a

@@ -11,7 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
@@ -122,7 +122,7 @@ func (h *damageHandler) observe(err error) {
 	case damage != nil:
 		h.report(damage)
 	case s == nil:
-	case !errors.Is(err, syscall.EIO) && !state.IsReadError(err):
+	case !errors.Is(err, syscall.EIO) && !engine.IsReadError(err):
 	case !s.isOnlyVoter():
 		s.disk.ReportAttempt(s.dir+" read", err)
 	default:
@@ -161,7 +161,7 @@ func (h *damageHandler) stop(damage *disk.DamageError) {
 // stopAfter stops the voter if the disk has kept it from applying an entry. After an I/O error, the next start tries
 // again.
 func (h *damageHandler) stopAfter(err error) {
-	if damage := state.DamageOf(err); damage != nil {
+	if damage := engine.DamageOf(err); damage != nil {
 		h.stop(damage)
 	} else if disk.IsIOError(err) {
 		h.cfg.fail(fmt.Errorf("cannot apply the commit log: %w", disk.Explain(h.cfg.Dir, err)))

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/parley-chat/parley/internal/util/atomicfile"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/internal/disk"
@@ -24,13 +25,13 @@ func (cfg Config) openState(dir string) (*state.State, error) {
 }
 
 // stateConfig returns the configuration for the state of the shard in dir.
-func (cfg Config) stateConfig(dir string) (state.Config, error) {
+func (cfg Config) stateConfig(dir string) (engine.Config, error) {
 	mark, err := readMark(vfs.Default, filepath.Join(dir, "snapshots"))
 	if err != nil && disk.DamageOf(err) == nil { // openSnapshots reports damage, and salvage needs the state despite it
-		return state.Config{}, err
+		return engine.Config{}, err
 	}
 
-	c := state.Config{
+	c := engine.Config{
 		Dir:          filepath.Join(dir, "state"),
 		Region:       cfg.Region,
 		FS:           cfg.FS,

@@ -116,7 +116,7 @@ type Config struct {
 	faults       *faults          // shared by all shards
 	memory       *lsm.Memory      // shared by all shards; nil during a recovery
 	damage       *damageHandler   // of the shard that is being opened, or nil
-	suspectFiles []string         // see state.Config
+	suspectFiles []string         // see engine.Config
 	rebootstrap  bool             // see Recover
 	formerID     LogID            // of the log that is being recovered, for shards that have no data
 	isSparse     bool             // shards are never bootstrapped, and the log checks its own identity

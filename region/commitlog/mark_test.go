@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/test/damagetest"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
@@ -30,7 +31,7 @@ func TestStateIsNotOpenedWhileItsMarkCannotBeRead(t *testing.T) {
 func TestStateThatIsOlderThanItsMarkIsDamaged(t *testing.T) {
 	t.Parallel()
 	fs, logger := vfs.NewMem(), slog.New(slog.DiscardHandler)
-	st, err := state.Open(state.Config{Dir: "shard/state", Region: "us-east", FS: fs, Logger: logger})
+	st, err := state.Open(engine.Config{Dir: "shard/state", Region: "us-east", FS: fs, Logger: logger})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, st.Close()) }()
 	s, err := openSnapshots(fs, "shard/snapshots", st, raft.NewInmemStore(), logger)

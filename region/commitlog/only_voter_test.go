@@ -20,6 +20,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/damagetest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -125,7 +126,7 @@ func TestOnlyVoterServesAroundADamagedTable(t *testing.T) {
 	for range 2 {
 		require.ErrorContains(t, readCopy(v.start("n1")), name+" is damaged")
 		_, _, err := v.leader().Page(v.conv, state.Query{Limit: 1000})
-		require.NotNil(t, state.DamageOf(err), err)
+		require.NotNil(t, engine.DamageOf(err), err)
 		views, err := v.leader().Conversations("ben", 10)
 		require.NoError(t, err, "a member who hasn't read the damaged message can't sign in")
 		require.True(t, views[0].Unread.More)

@@ -15,6 +15,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/hashicorp/raft"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/internal/disk"
 )
@@ -243,7 +244,7 @@ func (s *snapshots) isSendingLocked() bool { return s.sending > 0 || time.Now().
 
 // sentCopy is a copy of the state that is sent to another voter.
 type sentCopy struct {
-	*state.Archive
+	*engine.Archive
 	done  func()
 	began time.Time
 	took  time.Duration // until the latest read, so that the wait for an unreachable voter doesn't count

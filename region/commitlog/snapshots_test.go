@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/util/clock/clocktest"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/internal/raftlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
@@ -307,7 +308,7 @@ func TestPowerFailureDuringRestoreLeavesAWholeState(t *testing.T) {
 	t.Parallel()
 	logger := slog.New(slog.DiscardHandler)
 	open := func(fs vfs.FS) (*state.State, *snapshots) {
-		st, err := state.Open(state.Config{Dir: "state", Region: "us-east", FS: fs, Logger: logger})
+		st, err := state.Open(engine.Config{Dir: "state", Region: "us-east", FS: fs, Logger: logger})
 		require.NoError(t, err)
 		log := raft.NewInmemStore()
 		require.NoError(t, log.StoreLog(&raft.Log{Index: 1}))
@@ -397,7 +398,7 @@ func TestPowerFailureDuringRestoreLeavesAWholeState(t *testing.T) {
 func TestLogIsKeptForTheReceiverOfSlowCopy(t *testing.T) {
 	clocktest.Bubble(t, func(t *testing.T) {
 		fs, logger := vfs.NewMem(), slog.New(slog.DiscardHandler)
-		st, err := state.Open(state.Config{Dir: "state", Region: "us-east", FS: fs, Logger: logger})
+		st, err := state.Open(engine.Config{Dir: "state", Region: "us-east", FS: fs, Logger: logger})
 		require.NoError(t, err)
 		defer func() { require.NoError(t, st.Close()) }()
 		s, err := openSnapshots(fs, "snapshots", st, raft.NewInmemStore(), logger)

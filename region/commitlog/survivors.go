@@ -15,8 +15,8 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/parley-chat/parley/internal/util/atomicfile"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/internal/disk"
 )
 
@@ -288,7 +288,7 @@ func (cfg Config) verify(ctx context.Context, c *candidate, number int) error {
 		return err
 	}
 
-	meta, err := state.Verify(ctx, stateConfig)
+	meta, err := engine.Verify(ctx, stateConfig)
 	if err := cmp.Or(c.setMeta(meta, number), err, checkRaftExists(dir)); err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -110,7 +111,7 @@ func (f *Feed) readRequested() {
 		a, err := f.readConversations(user)
 		q.mu.Lock()
 
-		if state.DamageOf(err) != nil { // only this user's sign-in fails, not the feed that all clients share
+		if engine.DamageOf(err) != nil { // only this user's sign-in fails, not the feed that all clients share
 			delete(q.requested, user)
 			continue
 		}

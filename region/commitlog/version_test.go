@@ -13,6 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
@@ -54,7 +55,7 @@ func TestVersionOutlastsCrash(t *testing.T) {
 	room(t, l)
 
 	crashed := files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(1, 1))})
-	s, err := state.Open(state.Config{Region: "us-east", Dir: filepath.Join(dir, shardDir(0), "state"), FS: crashed, Logger: discard})
+	s, err := state.Open(engine.Config{Region: "us-east", Dir: filepath.Join(dir, shardDir(0), "state"), FS: crashed, Logger: discard})
 	require.NoError(t, err)
 	require.Equal(t, uint32(state.Version), s.Version())
 	require.NoError(t, s.Close())

@@ -38,7 +38,7 @@ type Config struct {
 }
 
 // Indexes keeps an index for each shard of a node. It is an interface to hide Pebble's types: see
-// state/storage_engine.go.
+// engine/reader.go.
 type Indexes interface {
 	prometheus.Collector
 	// Status returns the status of the indexes, or false if there are none.

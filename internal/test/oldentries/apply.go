@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/commitlog/state"
 )
@@ -28,7 +29,8 @@ type contents map[string][]byte
 // apply applies a log to an empty state, and returns the result.
 func apply(log commitLog) (contents, error) {
 	fs := vfs.NewMem()
-	s, err := state.Open(state.Config{Dir: stateDir, Region: log.Region, FS: fs, Logger: slog.New(slog.DiscardHandler)})
+	logger := slog.New(slog.DiscardHandler)
+	s, err := state.Open(engine.Config{Dir: stateDir, Region: log.Region, FS: fs, Logger: logger})
 	if err != nil {
 		return nil, err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/parley-chat/parley/edge/wire"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/tools/localnode/spread"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -132,16 +133,16 @@ func (r *releasedRegion) stopAtOnce() {
 
 // findStates returns the configurations that open the states of a stopped node of us-east, for the shards whose
 // directories match a pattern.
-func findStates(dataDir, pattern string) (all []state.Config) {
+func findStates(dataDir, pattern string) (all []engine.Config) {
 	dirs, _ := filepath.Glob(filepath.Join(dataDir, pattern, "state")) // the pattern is valid
 	for _, dir := range dirs {
-		all = append(all, state.Config{Dir: dir, Region: "us-east", Logger: slog.New(slog.DiscardHandler)})
+		all = append(all, engine.Config{Dir: dir, Region: "us-east", Logger: slog.New(slog.DiscardHandler)})
 	}
 	return all
 }
 
 // statesOf returns the states of a shard on all of its voters, which have stopped.
-func (r *releasedRegion) statesOf(shard int) (all []state.Config) {
+func (r *releasedRegion) statesOf(shard int) (all []engine.Config) {
 	r.t.Helper()
 	for _, i := range r.all {
 		all = append(all, findStates(r.dataDir(i), fmt.Sprint("shard-", shard))...)
@@ -165,7 +166,7 @@ func (r *releasedRegion) requireSameConversations() {
 
 // describeState returns the members, events, read marks and indexes of all conversations in a state. It leaves out
 // what changes while a region is idle, because voters stop at different entries.
-func describeState(t *testing.T, cfg state.Config) (lines []string) {
+func describeState(t *testing.T, cfg engine.Config) (lines []string) {
 	t.Helper()
 	s, err := state.Open(cfg)
 	require.NoError(t, err)
@@ -258,7 +259,7 @@ func (r *releasedRegion) requireDifferentPrefixes() {
 	for shard := range r.shards {
 		applied := make(map[uint64]bool)
 		for _, cfg := range r.statesOf(shard) {
-			meta, err := state.Verify(r.t.Context(), cfg)
+			meta, err := engine.Verify(r.t.Context(), cfg)
 			require.NoError(r.t, err)
 			applied[meta.GetApplied()] = true
 		}

@@ -70,7 +70,7 @@ func findInBackups(t *testing.T, dir, text string) (files []string) {
 		}
 		archive, err := os.ReadFile(shard)
 		require.NoError(t, err)
-		require.EqualValues(t, 1, archive[0], "the version of state.Archive")
+		require.EqualValues(t, 1, archive[0], "the version of engine.Archive")
 		unpacked := t.TempDir()
 		for rest := archive[1:]; len(rest) > 0; {
 			nameEnd := 1 + int(rest[0])

@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/test/releasetest"
 	"github.com/parley-chat/parley/internal/test/slowtest"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -170,7 +171,7 @@ func (r *upgradedRegions) requireRefused(nodes ...int) {
 
 	for _, i := range nodes {
 		for _, cfg := range findStates(r.dataDirOf(i), "shard-*") {
-			meta, err := state.Verify(t.Context(), cfg)
+			meta, err := engine.Verify(t.Context(), cfg)
 			require.NoError(t, err)
 			require.Less(t, meta.GetVersion(), uint32(state.MinVersion), cfg.Dir)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -74,7 +75,7 @@ func (t *txn) addAudit(x *logpb.AuditEntry, destinations ...string) error {
 // pruneAudit removes the oldest entries until the audit log is within its age and count limits.
 func (t *txn) pruneAudit() error {
 	low, high := []byte{tableAudit}, []byte{tableAudit + 1}
-	it, err := newIter(t.r, low, high)
+	it, err := engine.NewIter(t.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read the audit log: %w", err)
 	}
@@ -88,7 +89,7 @@ func (t *txn) pruneAudit() error {
 		keys = append(keys, bytes.Clone(it.Key()))
 		t.s.meta.AuditEntries--
 	}
-	err = closeScan(t.Reader, it, len(keys), low, high)
+	err = engine.CloseScan(t.cleaner, it, len(keys), low, high)
 
 	for _, key := range keys {
 		err = errors.Join(err, t.delete(key))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -21,7 +22,7 @@ type benchmarkState struct {
 
 func bench(b *testing.B) *benchmarkState {
 	b.Helper()
-	s, err := Open(Config{Dir: b.TempDir(), Region: "aa", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
+	s, err := Open(engine.Config{Dir: b.TempDir(), Region: "aa", Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
 	require.NoError(b, err)
 	b.Cleanup(func() { require.NoError(b, s.Close()) })
 	x := &benchmarkState{State: s}
@@ -51,7 +52,7 @@ func (x *benchmarkState) apply(b *testing.B, entries ...*logpb.Entry) {
 func (x *benchmarkState) compact(b *testing.B) {
 	b.Helper()
 	require.NoError(b, x.Flush())
-	require.NoError(b, engineOf(x.State).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
+	require.NoError(b, engine.Pebble(x.DB).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
 }
 
 // rooms creates rooms of a user and nine others, half of whom have another home region.

@@ -1,12 +1,14 @@
 package state
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -63,7 +65,7 @@ const (
 )
 
 func newTxn(s *State) *txn {
-	b := engineOf(s).NewIndexedBatch()
+	b := engine.Pebble(s.DB).NewIndexedBatch()
 	t := &txn{Reader: Reader{r: b, region: s.region, cleaner: s.cleaner}, s: s, b: b, scratch: s.scratch}
 	t.flushedKeys.skipsMemtables = true
 	s.scratch = (scratch{})
@@ -142,6 +144,36 @@ func (t *txn) set(key, value []byte) error {
 func (t *txn) delete(key []byte) error {
 	if err := t.b.Delete(key, nil); err != nil {
 		return fmt.Errorf("remove key %x: %w", key, err)
+	}
+	return nil
+}
+
+// maxPointDeletions is how many keys deleteRange deletes one by one.
+const maxPointDeletions = 256
+
+// deleteRange deletes the keys from low up to, but excluding, high. Use it instead of Pebble's DeleteRange:
+// engine/tombstones.go says why.
+func (t *txn) deleteRange(low, high []byte) error {
+	var keys [][]byte
+	err := t.scan(low, high, func(key, _ []byte) (more bool, err error) {
+		keys = append(keys, bytes.Clone(key))
+		return len(keys) <= maxPointDeletions, nil
+	})
+
+	if err != nil || len(keys) > maxPointDeletions { // a range tombstone also deletes keys that can't be read
+		if len(keys) > 0 {
+			low = keys[0]
+		}
+		if err := t.b.DeleteRange(low, high, nil); err != nil {
+			return fmt.Errorf("remove keys from %x: %w", low, err)
+		}
+		return nil
+	}
+
+	for _, key := range keys {
+		if err := t.delete(key); err != nil {
+			return err
+		}
 	}
 	return nil
 }

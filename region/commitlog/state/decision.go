@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/internal/authority"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -224,7 +225,7 @@ func (r Reader) hasSeenAll(conv event.Conv, d *logpb.Decision) (bool, error) {
 	seen := logpb.ToCursor(d.GetSeen()).With(d.GetOrigin(), d.GetSeq())
 	classLen := len(decisionPrefix(conv, grantClass))
 	end := keyAfter(decisionPrefix(conv))
-	it, err := newIter(r.r, decisionPrefix(conv), end)
+	it, err := engine.NewIter(r.r, decisionPrefix(conv), end)
 	if err != nil {
 		return false, fmt.Errorf("read the decisions of %s: %w", conv, err)
 	}

@@ -1,4 +1,4 @@
-// Package state applies the entries of one shard of a region's log and stores the result on disk, in Pebble: events,
+// Package state applies the entries of one shard of a region's log and stores the result in package engine: events,
 // conversations with their heads and members, users, idempotency keys, and the rows in which readers see each change.
 //
 // # Guarantees
@@ -47,7 +47,7 @@
 // The names of the other files, including tests, start with their topic:
 //
 //	apply     the table of commands, transactions, retried requests, rows, and indexing after an upgrade
-//	storage   Pebble, keys, archives, damaged files, compaction, purges, and what the history database keeps
+//	storage   keys, reads, compaction, purges, and what the history database keeps
 //	conv      conversations and their members; direct conversations, groups and blocks
 //	event     writing events: resent messages (dups), files, mentions, pins, imports, erasure and retention
 //	read      what members read: conversation lists, pages, activity, read marks and unread counts
@@ -133,7 +133,6 @@
 //   - storage_compact.go drops old rows, and storage_trim.go drops content that the database has.
 //   - storage_database_copies.go defines the database copies, which the database keeps besides events, and
 //     storage_database_restore.go restores a recovered log from the database.
-//   - storage_tombstones.go keeps deleted keys from slowing down reads. Use its deleteRange instead of Pebble's.
 //   - storage_purge.go explains why rows refer to content instead of copying it.
 //   - event_retention.go and event_expire.go delete old messages, and guard against wrong clocks.
 //   - room_hidden.go and room_deletion.go are the two stages of deleting a room.
@@ -165,5 +164,4 @@
 // # Ownership
 //
 // Apply and Restore belong to the goroutine that applies Raft's log. Any number of goroutines may read at any time.
-// A scan may start a compaction in the background, which Close ends.
 package state

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -40,7 +41,7 @@ func (r Reader) copiesOfID(conv event.Conv, id event.ID) ([]event.ID, error) {
 func (r Reader) latestEditAmong(
 	conv event.Conv, copies []event.ID, upto event.Cursor, isCounted func(*event.Event) bool,
 ) (latest *event.Event, err error) {
-	it, err := newIter(r.r, nil, nil)
+	it, err := engine.NewIter(r.r, nil, nil)
 	if err != nil {
 		return nil, err
 	}

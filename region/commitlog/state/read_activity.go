@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -42,7 +43,7 @@ type activityCandidate struct {
 type activityMerge struct {
 	query      *logpb.ActivityQuery
 	after      []byte // the page contains only earlier positions
-	index      iterator
+	index      engine.Iterator
 	candidates []activityCandidate // sorted from oldest to newest
 }
 
@@ -99,7 +100,7 @@ func (r Reader) Activity(q *logpb.ActivityQuery) (page *logpb.ActivityPage, err 
 		return nil, err
 	}
 
-	index, err := newIter(r.r, []byte{tableActivity}, []byte{tableActivity + 1})
+	index, err := engine.NewIter(r.r, []byte{tableActivity}, []byte{tableActivity + 1})
 	if err != nil {
 		return nil, fmt.Errorf("read the activity of %q: %w", q.GetUser(), err)
 	}

@@ -3,6 +3,7 @@ package state
 import (
 	"bytes"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -21,7 +22,7 @@ func (in *activityConversation) unreadSince(hasUnreadThreads bool) (inRoom, anyw
 		return false
 	})
 	switch {
-	case DamageOf(err) != nil: // the damaged event may not be part of the user's activity
+	case engine.DamageOf(err) != nil: // the damaged event may not be part of the user's activity
 		return nil, nil, nil
 	case err != nil || len(in.c.threadHeads) == 0:
 		return inRoom, inRoom, err

@@ -9,6 +9,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -163,7 +164,7 @@ func (r Reader) eachEvent(c *conversation, q Query, f func(*event.Event) (more b
 type stream struct {
 	bitmaps
 
-	it          iterator
+	it          engine.Iterator
 	first, last uint64 // sequence numbers
 	backward    bool
 	head        *event.Event // the next event, or nil
@@ -178,7 +179,7 @@ func (s *stream) comesAfter(other *stream) bool {
 func openStream(r Reader, conv event.Conv, origin string, low, top uint64, back bool) (*stream, error) {
 	start := eventKey(conv, event.ID{Origin: origin, Seq: low})
 	end := eventKey(conv, event.ID{Origin: origin, Seq: top + 1})
-	it, err := newIter(r.r, start, end)
+	it, err := engine.NewIter(r.r, start, end)
 	if err != nil {
 		return nil, fmt.Errorf("read events of %s: %w", conv, err)
 	}

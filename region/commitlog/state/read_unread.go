@@ -8,6 +8,7 @@ import (
 
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -52,7 +53,7 @@ type unreadCounter struct {
 	user   string
 	read   event.Cursor
 	limit  *countLimit
-	events iterator
+	events engine.Iterator
 
 	hasThreadMarks bool
 
@@ -107,7 +108,7 @@ func (u *unreadCounter) countMessages(first []event.ID) (err error) {
 	}
 
 	prefix := append([]byte{tableEvent}, u.c.id[:]...)
-	if u.events, err = newIter(u.r, prefix, keyAfter(prefix)); err != nil {
+	if u.events, err = engine.NewIter(u.r, prefix, keyAfter(prefix)); err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, u.events.Close()) }()

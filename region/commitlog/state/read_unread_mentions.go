@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -98,7 +99,7 @@ func (r Reader) hasEditsAfter(c *conversation, after event.Cursor) (hasEdits boo
 // latest first. It goes no further back than the position since, which may be nil.
 func (r Reader) latestMentions(conv event.Conv, name string, since []byte) (ids []event.ID, err error) {
 	prefix := activityPrefix(conv, name, listMentions)
-	index, err := newIter(r.r, slices.Concat(prefix, since), keyAfter(prefix))
+	index, err := engine.NewIter(r.r, slices.Concat(prefix, since), keyAfter(prefix))
 	if err != nil {
 		return nil, err
 	}

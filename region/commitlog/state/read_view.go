@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -152,7 +153,7 @@ func (r Reader) addLastMessage(v *View, c *conversation) (err error) {
 
 // preview leaves a damaged event out of a View, so that it doesn't keep the conversation's members from signing in.
 func preview(e *event.Event, err error) (*event.Event, error) {
-	if DamageOf(err) != nil {
+	if engine.DamageOf(err) != nil {
 		return nil, nil
 	}
 	return e, err
@@ -191,7 +192,7 @@ func (r Reader) addUserFields(v *View, c *conversation, user string, m *logpb.Re
 	v.BlocksNobody = !m.GetDmSettings().GetBlocks()
 
 	v.Unread, err = r.countUnread(c, user, v.Read, limit)
-	if DamageOf(err) != nil { // see preview
+	if engine.DamageOf(err) != nil { // see preview
 		v.Unread = &Unread{More: true}
 	} else if err != nil {
 		return err

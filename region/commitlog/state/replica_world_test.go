@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/internal/util/coded"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -98,7 +99,7 @@ func (rs *testRegions) at(region string) *testRegion {
 
 func (s *testRegion) open(dir string) {
 	var err error
-	s.State, err = Open(Config{Dir: dir, Region: s.region, FS: s.fs, Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
+	s.State, err = Open(engine.Config{Dir: dir, Region: s.region, FS: s.fs, Logger: slog.New(slog.NewTextHandler(io.Discard, nil))})
 	require.NoError(s.w.t, err)
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -31,7 +32,7 @@ func TestRestoreReplacesTheState(t *testing.T) {
 	}
 
 	old := behind.Snapshot()
-	it, err := newIter(old.r, nil, nil)
+	it, err := engine.NewIter(old.r, nil, nil)
 	require.NoError(t, err)
 	restore(t, behind, ahead)
 	require.Equal(t, ahead.dump(), behind.dump())
@@ -39,9 +40,9 @@ func TestRestoreReplacesTheState(t *testing.T) {
 	require.True(t, it.First(), "an iterator in use goes on over what it saw")
 	require.NoError(t, it.Close())
 	_, err = old.Meta()
-	require.ErrorIs(t, err, ErrReplaced)
+	require.ErrorIs(t, err, engine.ErrReplaced)
 	_, err = old.Rows(0, 1)
-	require.ErrorIs(t, err, ErrReplaced)
+	require.ErrorIs(t, err, engine.ErrReplaced)
 	require.NoError(t, old.Close())
 
 	behind.log, behind.live = slices.Clone(ahead.log), slices.Clone(ahead.live)
@@ -85,7 +86,7 @@ func (c *counter) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// A reader during a restore sees the old or the new state, or gets ErrReplaced.
+// A reader during a restore sees the old or the new state, or gets engine.ErrReplaced.
 func TestReadDuringRestore(t *testing.T) {
 	s := newTestRegions(t, "aa").at("aa")
 	defer func() { require.NoError(t, s.Close()) }()
@@ -113,7 +114,7 @@ func TestReadDuringRestore(t *testing.T) {
 					if err == nil && len(page) != 1 || rowsErr == nil && len(rows) != 1 {
 						t.Errorf("%d events, %d rows, want 1 of each", len(page), len(rows))
 					}
-					if err := errors.Join(err, rowsErr); err != nil && !errors.Is(err, ErrReplaced) {
+					if err := errors.Join(err, rowsErr); err != nil && !errors.Is(err, engine.ErrReplaced) {
 						t.Error(err)
 					}
 				}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -59,7 +60,7 @@ const markerSpan = 3 * 60 * 60 * 1000
 // markers of a wrong clock.
 func (r Reader) firstTimeAfter(row uint64) (int64, error) {
 	low, high := []byte{tableAge}, []byte{tableAge + 1}
-	it, err := newIter(r.r, low, high)
+	it, err := engine.NewIter(r.r, low, high)
 	if err != nil {
 		return 0, fmt.Errorf("read ages: %w", err)
 	}
@@ -75,7 +76,7 @@ func (r Reader) firstTimeAfter(row uint64) (int64, error) {
 		found++
 		at := int64(binary.BigEndian.Uint64(it.Key()[1:]))
 		if isLater() {
-			return at, closeScan(r, it, found, low, high)
+			return at, engine.CloseScan(r.cleaner, it, found, low, high)
 		}
 		if at < spanEnd {
 			continue
@@ -87,5 +88,5 @@ func (r Reader) firstTimeAfter(row uint64) (int64, error) {
 			it.SeekGE(timeKey(tableAge, at, ""))
 		}
 	}
-	return 0, closeScan(r, it, found, low, high)
+	return 0, engine.CloseScan(r.cleaner, it, found, low, high)
 }

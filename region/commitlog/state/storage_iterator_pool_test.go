@@ -6,13 +6,15 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
+
+	"github.com/parley-chat/parley/region/commitlog/engine"
 )
 
 func TestPooledIteratorsReadTheSameAsTheirSnapshot(t *testing.T) {
 	rs := newTestRegions(t, "aa")
 	defer rs.close()
 	s := rs.at("aa")
-	db := engineOf(s.State)
+	db := engine.Pebble(s.DB)
 	keys := rapid.SliceOfN(rapid.ByteRange(0xf0, 0xf2), 1, 3)
 
 	// read gets a key and scans it as a prefix, with further reads while those are open.

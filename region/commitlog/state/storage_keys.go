@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -14,7 +15,8 @@ import (
 
 // The log itself, and its readers.
 var (
-	tableMeta   = withoutUserData('!') // -> Meta
+	tableMeta = withoutUserData(engine.MetaTable) // -> Meta
+
 	tableLink   = withoutUserData('l') // region -> LinkPosition
 	tableTenure = withoutUserData('&') // tenure -> last row before it and, from version 7 on, time of the last event
 	tableAge    = withoutUserData('A') // time -> number of the last row at that time

@@ -1,27 +1,16 @@
 package state
 
 import (
-	"context"
-
 	"google.golang.org/protobuf/proto"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/internal/lsm"
 )
 
 // Deleted content stays in the files of Raft and Pebble until each voter purges them. The state makes that possible in
 // two ways. Meta.last_deletion tells a voter whether there is anything to purge. And content is stored in one place
 // only: rows refer to profiles, notification settings and topics, as they do to events, because a row may outlive a
 // deletion by days.
-
-// Purge removes deleted and overwritten data from the files of the state. Any goroutine may call it.
-func (s *State) Purge(ctx context.Context) error {
-	if err := s.damage.checkTables(); err != nil {
-		return err
-	}
-	return lsm.Purge(ctx, engineOf(s).DB, s.fs, s.dir)
-}
 
 // recordDeletion records that the current entry deletes content, or carries content that is already deleted.
 func (t *txn) recordDeletion() {

@@ -8,16 +8,30 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
 
 // Reader reads a state. It is safe for concurrent use, unless it comes from consistent.
 type Reader struct {
-	r       keyReader
-	region  string            // the region of this log
-	cleaner *tombstoneCleaner // nil if the state is read-only
-	shared  *sharedLookups    // nil except in ReadTogether
+	r       engine.Reader
+	region  string          // the region of this log
+	cleaner *engine.Cleaner // nil if the state is read-only
+	shared  *sharedLookups  // nil except in ReadTogether
+}
+
+// WithSteps returns a reader that calls step before each operation that may wait for the disk. step may block.
+func (r Reader) WithSteps(step func()) Reader {
+	r.r = engine.WithSteps(r.r, step)
+	return r
+}
+
+// consistent returns a reader of the current state between two entries, and a function that releases it. That reader is
+// for one goroutine.
+func (r Reader) consistent() (_ Reader, done func() error) {
+	r.r, done = engine.Consistent(r.r)
+	return r, done
 }
 
 // message is a generated protobuf message.
@@ -56,7 +70,7 @@ func (r Reader) getForUsers(prefix []byte, users []string, f func(user string, v
 		return nil
 	}
 
-	it, err := newIter(r.r, prefix, keyAfter(prefix))
+	it, err := engine.NewIter(r.r, prefix, keyAfter(prefix))
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", prefix, err)
 	}
@@ -114,7 +128,7 @@ func (r Reader) lookUp(key []byte, f func(key, value []byte) error) error {
 // scan calls f with each key in [low, high) and its value, until f returns more = false. Key and value are valid until
 // f returns.
 func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err error)) error {
-	it, err := newIter(r.r, low, high)
+	it, err := engine.NewIter(r.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}
@@ -136,7 +150,7 @@ func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err
 		}
 	}
 
-	if err := closeScan(r, it, found, low, high); err != nil {
+	if err := engine.CloseScan(r.cleaner, it, found, low, high); err != nil {
 		return fmt.Errorf("read keys from %x: %w", low, err)
 	}
 	return nil

@@ -9,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -106,7 +107,7 @@ func (s *State) rotateRecentKeys() error {
 
 // lastFlushedEntry returns the index of the last entry whose changes are all in Pebble's tables.
 func (s *State) lastFlushedEntry() (index uint64, err error) {
-	it, err := engineOf(s).NewIter(&pebble.IterOptions{OnlyReadGuaranteedDurable: true})
+	it, err := engine.Pebble(s.DB).NewIter(&pebble.IterOptions{OnlyReadGuaranteedDurable: true})
 	if err != nil {
 		return 0, err
 	}
@@ -157,7 +158,7 @@ type keyIterator struct {
 // filters of all levels, whereas Get would skip the lowest level's filters.
 func (t *txn) seekKey(it *keyIterator, dbKey []byte) (isFound bool, err error) {
 	if it.Iterator == nil {
-		it.Iterator, err = engineOf(t.s).NewIter(&pebble.IterOptions{
+		it.Iterator, err = engine.Pebble(t.s.DB).NewIter(&pebble.IterOptions{
 			LowerBound:                []byte{tableKey},
 			UpperBound:                []byte{tableKey + 1},
 			UseL6Filters:              true,

@@ -9,6 +9,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/knob"
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -33,7 +34,7 @@ func TestFilterForgetsNoKeyThatIsNotFlushed(t *testing.T) {
 	for i := range 100 {
 		aa.say(room, "a0", fmt.Sprint(i))
 		if i%25 == 24 {
-			require.NoError(t, engineOf(aa.State).Flush())
+			require.NoError(t, engine.Pebble(aa.DB).Flush())
 		}
 		aa.requireRepeats(room, i+1)
 		filters[aa.recentKeys.previous] = true

@@ -27,7 +27,7 @@ func (r Reader) ReadTogether(read func(Reader)) error {
 	return done()
 }
 
-// find is keyReader.Get, but reads a shared key only once.
+// find is engine.Reader.Get, but reads a shared key only once.
 func (r Reader) find(key []byte) ([]byte, io.Closer, error) {
 	isShared := key[0] == tableConv || key[0] == tableReadMark || key[0] == tableMeta
 	if r.shared == nil || !isShared {

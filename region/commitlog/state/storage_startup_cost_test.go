@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -120,7 +121,7 @@ func newVeteran(t testing.TB, past func(veteran, int), length int) veteran {
 
 // compactFiles drops the tombstones of deleted keys, as Pebble does over time.
 func (v veteran) compactFiles(t testing.TB) {
-	require.NoError(t, engineOf(v.State).Compact(t.Context(), []byte{0}, []byte{0xff}, false))
+	require.NoError(t, engine.Pebble(v.DB).Compact(t.Context(), []byte{0}, []byte{0xff}, false))
 }
 
 func errorOf[T any](_ T, err error) error { return err }

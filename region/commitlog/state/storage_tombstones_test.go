@@ -1,7 +1,6 @@
 package state
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 )
 
@@ -33,7 +33,7 @@ func (s *testRegion) sizeOfTable(table byte) (n int) {
 // flushRangeTombstones flushes the state, and returns how many fragments of range tombstones it has.
 func (s *testRegion) flushRangeTombstones() (n uint64) {
 	require.NoError(s.w.t, s.Flush())
-	levels, err := engineOf(s.State).SSTables(pebble.WithProperties())
+	levels, err := engine.Pebble(s.DB).SSTables(pebble.WithProperties())
 	require.NoError(s.w.t, err)
 	for _, table := range slices.Concat(levels...) {
 		n += table.Properties.NumRangeDeletions
@@ -115,7 +115,7 @@ func TestRepeatedScansStopSteppingOverThePast(t *testing.T) {
 		s, _ := newCrowd(t, 0)
 		s.room("a0", "a1")
 		require.NoError(t, s.Flush())
-		s.cleaner.budget = 1_500
+		s.cleaner.Budget = 1_500
 		for range 2 {
 			s.writeKeys(func(x *txn) {
 				for i := range int64(1_000) {
@@ -123,26 +123,12 @@ func TestRepeatedScansStopSteppingOverThePast(t *testing.T) {
 				}
 			})
 			c.scan(s)
-			require.Greater(t, s.cleaner.wasted, 900, name)
+			require.Greater(t, s.cleaner.Wasted(), 900, name)
 
 			c.scan(s)
-			s.cleaner.running.Wait()
+			s.cleaner.Wasted() // waits for the compaction
 			c.scan(s)
-			require.Zero(t, s.cleaner.wasted, name)
+			require.Zero(t, s.cleaner.Wasted(), name)
 		}
 	}
-}
-
-func TestCleanerRunsOneCompactionUntilItIsClosed(t *testing.T) {
-	compactions := 0
-	c := &tombstoneCleaner{compact: func(ctx context.Context, _, _ []byte) {
-		compactions++
-		<-ctx.Done()
-	}}
-	for range 2 {
-		c.addWaste(1, nil, nil)
-		c.addWaste(1, nil, nil)
-		c.close()
-	}
-	require.Equal(t, 1, compactions)
 }

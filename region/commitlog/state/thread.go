@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -342,7 +343,7 @@ func (r Reader) eachListed(c *conversation, prefix []byte, q Query, f func(*even
 		high = appendPlace(prefix, q.Before)
 	}
 
-	it, err := newIter(r.r, low, high)
+	it, err := engine.NewIter(r.r, low, high)
 	if err != nil {
 		return fmt.Errorf("read a thread of %s: %w", c.id, err)
 	}

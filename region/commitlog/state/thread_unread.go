@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -175,7 +176,7 @@ func (t *txn) indexUnreadEvent(e *event.Event) error {
 // readersPast returns the users whose position in a thread is later than p.
 func (r Reader) readersPast(conv event.Conv, root event.ID, p threadPosition) (users []string, err error) {
 	prefix := threadReaderKey(conv, root, "")
-	it, err := newIter(r.r, prefix, keyAfter(prefix))
+	it, err := engine.NewIter(r.r, prefix, keyAfter(prefix))
 	if err != nil {
 		return nil, fmt.Errorf("read the marks in thread %s of %s: %w", root, conv, err)
 	}

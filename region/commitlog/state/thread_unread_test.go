@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"pgregory.net/rapid"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -33,9 +34,9 @@ func (s *testRegion) forgetUnreadThreads() {
 	for key := range s.dump() {
 		switch key[0] {
 		case tableThreadReader:
-			require.NoError(s.w.t, engineOf(s.State).Set([]byte(key), nil, pebble.NoSync))
+			require.NoError(s.w.t, engine.Pebble(s.DB).Set([]byte(key), nil, pebble.NoSync))
 		case tableUnreadThread:
-			require.NoError(s.w.t, engineOf(s.State).Delete([]byte(key), pebble.NoSync))
+			require.NoError(s.w.t, engine.Pebble(s.DB).Delete([]byte(key), pebble.NoSync))
 		}
 	}
 	s.meta.Version = versionUnreadThreads - 1

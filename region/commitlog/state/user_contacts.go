@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -153,7 +154,7 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 	}
 
 	// One iterator for all rooms: it only moves forward, which is much faster than a new search for each member.
-	it, err := newIter(s.r, membershipKey(rooms[0], ""), keyAfter(membershipKey(rooms[len(rooms)-1], "")))
+	it, err := engine.NewIter(s.r, membershipKey(rooms[0], ""), keyAfter(membershipKey(rooms[len(rooms)-1], "")))
 	if err != nil {
 		return fmt.Errorf("read the members of %s: %w", rooms[0], err)
 	}
@@ -185,7 +186,7 @@ func (s *contactSearch) examineRooms(rooms []event.Conv) (err error) {
 
 // undecidedMembers returns the undecided users who are members of a room, and records that they share it. It reads at
 // most as many memberships as the room has members, and as there are undecided users.
-func (s *contactSearch) undecidedMembers(it iterator, room event.Conv) (members []*Contact, err error) {
+func (s *contactSearch) undecidedMembers(it engine.Iterator, room event.Conv) (members []*Contact, err error) {
 	prefix := slices.Grow(membershipKey(room, ""), 32) // with room for most names
 	remaining := s.undecided
 	for ok := it.SeekGE(append(prefix, remaining[0].User...)); ok && bytes.HasPrefix(it.Key(), prefix); {

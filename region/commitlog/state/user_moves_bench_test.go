@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
 )
@@ -154,8 +155,8 @@ func BenchmarkStandby(b *testing.B) {
 		}
 		disk := func() float64 {
 			require.NoError(b, bb.Flush())
-			require.NoError(b, engineOf(bb.State).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
-			n, err := engineOf(bb.State).EstimateDiskUsage([]byte{0}, []byte{0xff})
+			require.NoError(b, engine.Pebble(bb.DB).Compact(b.Context(), []byte{0}, []byte{0xff}, false))
+			n, err := engine.Pebble(bb.DB).EstimateDiskUsage([]byte{0}, []byte{0xff})
 			require.NoError(b, err)
 			return float64(n)
 		}

@@ -20,7 +20,7 @@ type Memory struct {
 	perShard int64 // bytes
 
 	mu    sync.Mutex
-	cache any // a *pebble.Cache, or nil after Close; state/storage_engine.go says why the type is hidden
+	cache any // a *pebble.Cache, or nil after Close; engine/reader.go says why the type is hidden
 }
 
 // NewMemory returns the cache for a number of shards. It takes at most maxBytes, unless that is 0.

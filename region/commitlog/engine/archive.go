@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"bytes"
@@ -30,7 +30,7 @@ type Archive struct {
 
 	fs    vfs.FS
 	dir   string
-	blame func(error) error // see State.blameOriginal
+	blame func(error) error // see DB.blameOriginal
 
 	mu        sync.Mutex
 	parts     []part
@@ -47,12 +47,12 @@ type part struct {
 
 // Archive copies the current state into the new directory dir, and returns a reader of the copy. Files that the copy
 // shares with the state take no extra space. If a file is damaged, Archive fails, or Read does before the damaged part.
-func (s *State) Archive(dir string) (*Archive, error) {
+func (s *DB) Archive(dir string) (*Archive, error) {
 	if err := s.damage.checkTables(); err != nil {
 		return nil, err
 	}
 
-	meta, err := s.Meta()
+	meta, err := ReadMeta(s.Current())
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"errors"
@@ -12,7 +12,7 @@ import (
 // Recheck returns nil if the failed reads of an open state have no lasting cause: their tables verify or are no longer
 // in use, and the state can be copied. CheckTables then succeeds again. Recheck creates the directory dir for its work,
 // and removes it.
-func (s *State) Recheck(dir string) error {
+func (s *DB) Recheck(dir string) error {
 	suspects, failures := s.damage.listSuspects()
 	for _, name := range suspects {
 		err := verifyTable(s.fs, name)
@@ -28,7 +28,7 @@ func (s *State) Recheck(dir string) error {
 	}
 
 	// This error isn't recorded as damage, because a compaction may just have removed the table.
-	if err := compareTables(engineOf(s).DB, s.fs, s.dir); err != nil {
+	if err := compareTables(Pebble(s), s.fs, s.dir); err != nil {
 		return err
 	}
 	if !s.damage.clearSuspects(failures) {

@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"bytes"
@@ -20,11 +20,11 @@ import (
 
 // openWithTable returns a state with one table, and that table's path. Each key has two versions, and Pebble keeps the
 // older one in a value block.
-func openWithTable(t *testing.T, files vfs.FS, keys int) (*State, string) {
+func openWithTable(t *testing.T, files vfs.FS, keys int) (*DB, string) {
 	s, err := Open(Config{Dir: t.TempDir(), Region: "us-east", FS: files, Logger: slog.New(slog.DiscardHandler)})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, s.Close()) })
-	db := engineOf(s)
+	db := Pebble(s)
 
 	random, value := rand.NewChaCha8([32]byte{}), make([]byte, 1000)
 	write := func() {
@@ -44,7 +44,7 @@ func openWithTable(t *testing.T, files vfs.FS, keys int) (*State, string) {
 	return s, tables[0]
 }
 
-func openArchive(t *testing.T, s *State) *Archive {
+func openArchive(t *testing.T, s *DB) *Archive {
 	a, err := s.Archive(filepath.Join(t.TempDir(), "copy"))
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, a.Close()) })

@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"cmp"
@@ -84,7 +84,7 @@ func (d *damageLog) checkTables() error {
 }
 
 // CheckTables returns an error if a table of the state is known to be damaged.
-func (s *State) CheckTables() error { return s.damage.checkTables() }
+func (s *DB) CheckTables() error { return s.damage.checkTables() }
 
 // listen makes Pebble report damage instead of ending the process. The read that finds the damage fails.
 func (d *damageLog) listen(to *pebble.EventListener, observeStall func(*disk.DamageError)) {
@@ -167,7 +167,7 @@ func IsReadError(err error) bool { return errors.As(err, new(readError)) }
 func isTable(name string) bool { return strings.HasSuffix(name, tableSuffix) }
 
 // blameOriginal records damage in a copy of the state as damage of the state's own file, and returns it.
-func (s *State) blameOriginal(err error) error {
+func (s *DB) blameOriginal(err error) error {
 	if damage := disk.DamageOf(err); damage != nil {
 		err = &disk.DamageError{File: s.fs.PathJoin(s.dir, s.fs.PathBase(damage.File)), Err: damage.Err}
 	} else if failed, ok := errors.AsType[readError](err); ok {
@@ -178,7 +178,7 @@ func (s *State) blameOriginal(err error) error {
 
 // explainCheckpoint turns a checkpoint's error into a damage report if a damaged file caused it. Otherwise it returns
 // err.
-func (s *State) explainCheckpoint(err error) error {
+func (s *DB) explainCheckpoint(err error) error {
 	missing, isOfFile := errors.AsType[*fs.PathError](err)
 	link, isOfLink := errors.AsType[*os.LinkError](err)
 	switch {

@@ -1,77 +1,74 @@
-package state
+package engine
 
 import "io"
 
 // WithSteps returns a reader that calls step before each operation that may wait for the disk. step may block.
-func (r Reader) WithSteps(step func()) Reader {
-	r.r = steppedReader{r.r, step}
-	return r
-}
+func WithSteps(r Reader, step func()) Reader { return steppedReader{r, step} }
 
-// steppedReader is the keyReader of WithSteps.
+// steppedReader is the Reader of WithSteps.
 type steppedReader struct {
-	keyReader
+	Reader
 
 	step func()
 }
 
-// Get implements keyReader.
+// Get implements Reader.
 func (r steppedReader) Get(key []byte) ([]byte, io.Closer, error) {
 	r.step()
-	return r.keyReader.Get(key)
+	return r.Reader.Get(key)
 }
 
 // takeStep precedes each move of an iterator.
-func (it iterator) takeStep() {
+func (it Iterator) takeStep() {
 	if it.step != nil {
 		it.step()
 	}
 }
 
 // First takes a step, and calls Pebble's First.
-func (it iterator) First() bool {
+func (it Iterator) First() bool {
 	it.takeStep()
 	return it.Iterator.First()
 }
 
 // Last takes a step, and calls Pebble's Last.
-func (it iterator) Last() bool {
+func (it Iterator) Last() bool {
 	it.takeStep()
 	return it.Iterator.Last()
 }
 
 // Next takes a step, and calls Pebble's Next.
-func (it iterator) Next() bool {
+func (it Iterator) Next() bool {
 	it.takeStep()
 	return it.Iterator.Next()
 }
 
 // NextPrefix takes a step, and calls Pebble's NextPrefix.
-func (it iterator) NextPrefix() bool {
+func (it Iterator) NextPrefix() bool {
 	it.takeStep()
 	return it.Iterator.NextPrefix()
 }
 
 // Prev takes a step, and calls Pebble's Prev.
-func (it iterator) Prev() bool {
+func (it Iterator) Prev() bool {
 	it.takeStep()
 	return it.Iterator.Prev()
 }
 
 // SeekGE takes a step, and calls Pebble's SeekGE.
-func (it iterator) SeekGE(key []byte) bool {
+func (it Iterator) SeekGE(key []byte) bool {
 	it.takeStep()
 	return it.Iterator.SeekGE(key)
 }
 
 // SeekLT takes a step, and calls Pebble's SeekLT.
-func (it iterator) SeekLT(key []byte) bool {
+func (it Iterator) SeekLT(key []byte) bool {
 	it.takeStep()
 	return it.Iterator.SeekLT(key)
 }
 
 // SeekPrefixGE takes a step, and calls Pebble's SeekPrefixGE.
-func (it iterator) SeekPrefixGE(key []byte) bool {
+func (it Iterator) SeekPrefixGE(key []byte) bool {
 	it.takeStep()
 	return it.Iterator.SeekPrefixGE(key)
 }

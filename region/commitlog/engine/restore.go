@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"context"
@@ -18,8 +18,8 @@ const tableBytes = 64 << 20
 
 // Restore replaces the state on disk with the state in an archive. The replacement is atomic: after a crash the state
 // is either the old or the new one. Restore creates the directory dir for its work, and removes it. It must run on the
-// goroutine of Apply. Concurrent readers get ErrReplaced if they would see parts of both states.
-func (s *State) Restore(archive io.Reader, dir string) (err error) {
+// goroutine that writes. Concurrent readers get ErrReplaced if they would see parts of both states.
+func (s *DB) Restore(archive io.Reader, dir string) (err error) {
 	defer func() {
 		if err = errors.Join(err, s.fs.RemoveAll(dir)); err != nil {
 			err = fmt.Errorf("restore state: %w", err)
@@ -47,7 +47,7 @@ func (s *State) Restore(archive io.Reader, dir string) (err error) {
 }
 
 // sort writes the database in dir as tables that Pebble can ingest: each key once, in order.
-func (s *State) sort(dir, to string) (tables []string, err error) {
+func (s *DB) sort(dir, to string) (tables []string, err error) {
 	db, err := openUnpacked(s.fs, dir, s.region, s.log)
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (s *State) sort(dir, to string) (tables []string, err error) {
 }
 
 // writeTable writes one table, starting at the iterator's position, and reports whether there is more.
-func writeTable(s *State, name string, it *pebble.Iterator) (more bool, err error) {
+func writeTable(s *DB, name string, it *pebble.Iterator) (more bool, err error) {
 	file, err := s.fs.Create(name, vfs.WriteCategoryUnspecified)
 	if err != nil {
 		return false, err
@@ -79,7 +79,7 @@ func writeTable(s *State, name string, it *pebble.Iterator) (more bool, err erro
 
 	const lowest = 6 // level
 	w := sstable.NewWriter(objstorageprovider.NewFileWritable(file),
-		engineOf(s).options.MakeWriterOptions(lowest, engineOf(s).TableFormat()))
+		optionsOf(s).MakeWriterOptions(lowest, Pebble(s).TableFormat()))
 	defer func() { err = errors.Join(err, w.Close()) }() // syncs the file
 
 	more = true
@@ -97,14 +97,14 @@ func writeTable(s *State, name string, it *pebble.Iterator) (more bool, err erro
 }
 
 // replace replaces all content with the content of the given tables.
-func (s *State) replace(tables []string) error {
+func (s *DB) replace(tables []string) error {
 	// With empty memtables, Pebble only changes its set of files, in one durable step.
 	if err := s.Flush(); err != nil {
 		return err
 	}
 
 	s.replacements.n.Add(1)
-	_, err := engineOf(s).IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{
+	_, err := Pebble(s).IngestAndExcise(context.Background(), tables, nil, nil, pebble.KeyRange{
 		Start: []byte{0},
 		End:   []byte{0xff},
 	})
@@ -112,13 +112,5 @@ func (s *State) replace(tables []string) error {
 	if err == nil {
 		err = s.Flush() // a concurrent Purge may have written to the memtable
 	}
-	if err != nil {
-		return err
-	}
-
-	s.clearCache()
-	s.recentKeys = recentKeys{}
-	s.meta, err = s.Meta()
-	s.publishVersions()
 	return err
 }

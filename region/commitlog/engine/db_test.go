@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"log/slog"
@@ -36,7 +36,7 @@ func TestFailedReadsCountAsFailedWritesOnlyOnceWritesStall(t *testing.T) {
 		addTables := func(count int) {
 			writers.Go(func() {
 				for range count {
-					assert.NoError(t, engineOf(s).Set([]byte{0xfe}, nil, pebble.NoSync))
+					assert.NoError(t, Pebble(s).Set([]byte{0xfe}, nil, pebble.NoSync))
 					assert.NoError(t, s.Flush())
 				}
 			})
@@ -45,7 +45,7 @@ func TestFailedReadsCountAsFailedWritesOnlyOnceWritesStall(t *testing.T) {
 
 		addTables(3)
 		assert.False(t, hasFailedWrite.Load())
-		addTables(engineOf(s).options.L0StopWritesThreshold)
+		addTables(optionsOf(s).L0StopWritesThreshold)
 		assert.True(t, hasFailedWrite.Load())
 
 		isReadable.Store(true)

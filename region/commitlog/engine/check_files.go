@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"context"
@@ -65,7 +65,7 @@ func Verify(ctx context.Context, cfg Config) (meta *logpb.Meta, err error) {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
-	if meta, err = (Reader{r: db}).Meta(); err != nil {
+	if meta, err = ReadMeta(db); err != nil {
 		return nil, err
 	}
 
@@ -129,7 +129,7 @@ func checkFiles(files vfs.FS, dir string, minApplied uint64) (lost, err error) {
 		return nil, &disk.DamageError{File: manifest, Err: fmt.Errorf("it doesn't match the tables: %s", lost.Error())}
 	}
 
-	meta, err := Reader{r: db}.Meta()
+	meta, err := ReadMeta(db)
 	switch damage := DamageOf(err); {
 	case err != nil && lost != nil:
 		return nil, lost

@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"bytes"
@@ -26,16 +26,16 @@ type pooledTable struct {
 	missing []byte
 }
 
-// iterator is a Pebble iterator that may belong to an iteratorPool.
-type iterator struct {
+// Iterator is a Pebble iterator that may belong to an iteratorPool.
+type Iterator struct {
 	*pebble.Iterator
 
 	owner *pooledTable // may be nil
-	step  func()       // see Reader.WithSteps; may be nil
+	step  func()       // see WithSteps; may be nil
 }
 
 // Close returns the iterator to its pool, or closes it. It returns the iterator's error.
-func (it iterator) Close() error {
+func (it Iterator) Close() error {
 	if it.owner == nil || it.owner.idle != nil || it.Error() != nil {
 		return it.Iterator.Close()
 	}
@@ -56,20 +56,20 @@ func (p *iteratorPool) table(id byte) *pooledTable {
 }
 
 // take returns an unpositioned iterator over [low, high).
-func (p *iteratorPool) take(t *pooledTable, low, high []byte) (iterator, error) {
+func (p *iteratorPool) take(t *pooledTable, low, high []byte) (Iterator, error) {
 	it := t.idle
 	if it == nil {
 		opened, err := p.snapshot.NewIter(&pebble.IterOptions{LowerBound: low, UpperBound: high})
-		return iterator{Iterator: opened, owner: t}, err
+		return Iterator{Iterator: opened, owner: t}, err
 	}
 
 	t.idle = nil
 	it.SetBounds(low, high)
-	it.ResetStats() // for closeScan
-	return iterator{Iterator: it, owner: t}, nil
+	it.ResetStats() // for CloseScan
+	return Iterator{Iterator: it, owner: t}, nil
 }
 
-// Get implements keyReader.
+// Get implements Reader.
 func (p *iteratorPool) Get(key []byte) ([]byte, io.Closer, error) {
 	t := p.table(key[0])
 	if bytes.Equal(key, t.missing) {
@@ -106,7 +106,7 @@ func (p *iteratorPool) Get(key []byte) ([]byte, io.Closer, error) {
 
 // Close releases the value that Get has returned.
 func (t *pooledTable) Close() error {
-	it := iterator{Iterator: t.held, owner: t}
+	it := Iterator{Iterator: t.held, owner: t}
 	t.held = nil
 	return it.Close()
 }

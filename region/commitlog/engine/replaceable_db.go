@@ -1,4 +1,4 @@
-package state
+package engine
 
 import (
 	"context"
@@ -69,25 +69,23 @@ func (r *snapshotReader) NewIterWithContext(ctx context.Context, o *pebble.IterO
 	return iterate(ctx, r.Snapshot, r.replacements, r.at, o)
 }
 
-// consistent returns a reader of the current state between two entries, and a function that releases it. That reader is
-// for one goroutine.
-func (r Reader) consistent() (Reader, func() error) {
-	switch source := r.r.(type) {
+// Consistent returns a reader of r's state between two entries, and a function that releases it. That reader is for one
+// goroutine.
+func Consistent(r Reader) (Reader, func() error) {
+	switch source := r.(type) {
 	case steppedReader:
-		r.r = source.keyReader
-		r, done := r.consistent()
-		return r.WithSteps(source.step), done
+		r, done := Consistent(source.Reader)
+		return WithSteps(r, source.step), done
 	case *liveReader:
 		at := source.replacements.n.Load()
 		snap := source.NewSnapshot()
 		pool := &iteratorPool{snapshot: &snapshotReader{Snapshot: snap, replacements: source.replacements, at: at}}
-		r.r = pool
-		return r, func() error { return errors.Join(pool.Close(), snap.Close()) }
+		return pool, func() error { return errors.Join(pool.Close(), snap.Close()) }
 	case *snapshotReader:
-		r.r = &iteratorPool{snapshot: source}
-		return r, r.r.Close
+		pool := &iteratorPool{snapshot: source}
+		return pool, pool.Close
 	default:
-		return r, func() error { return nil } // r is already consistent, as in a txn
+		return r, func() error { return nil } // r is already consistent, as a batch is
 	}
 }
 

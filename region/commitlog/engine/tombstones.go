@@ -1,9 +1,8 @@
-package state
+package engine
 
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"sync"
 )
 
@@ -11,61 +10,36 @@ import (
 // tombstones cost in two ways:
 //
 //   - After each range tombstone, the next read re-sorts all range tombstones in the memtable. If they overlap, that
-//     takes quadratic time and memory. deleteRange therefore writes few of them, and starts each at a key that exists.
+//     takes quadratic time and memory. Package state therefore writes few, and starts each at a key that exists.
 //   - A scan steps over every deleted key and overwritten value in its range. So polling a queue, such as the notices
-//     that are due, costs more with each item that it once had. The tombstoneCleaner compacts such ranges.
+//     that are due, costs more with each item that it once had. The Cleaner compacts such ranges.
 //
 // Neither changes which keys the state has, so voters needn't agree on them, and they need no entry version.
 
 const (
-	// maxPointDeletions is how many keys deleteRange deletes one by one.
-	maxPointDeletions = 256
 	// A scan is wasteful if it takes more than freeSteps, plus stepsPerKey for each key that it finds.
 	freeSteps, stepsPerKey = 64, 4
 	// maxWastedSteps amounts to a few seconds of CPU time, enough to justify compacting a range in a large shard.
 	maxWastedSteps = 30_000_000
 )
 
-// deleteRange deletes the keys from low up to, but excluding, high.
-func (t *txn) deleteRange(low, high []byte) error {
-	var keys [][]byte
-	err := t.scan(low, high, func(key, _ []byte) (more bool, err error) {
-		keys = append(keys, bytes.Clone(key))
-		return len(keys) <= maxPointDeletions, nil
-	})
-
-	if err != nil || len(keys) > maxPointDeletions { // a range tombstone also deletes keys that can't be read
-		if len(keys) > 0 {
-			low = keys[0]
-		}
-		if err := t.b.DeleteRange(low, high, nil); err != nil {
-			return fmt.Errorf("remove keys from %x: %w", low, err)
-		}
-		return nil
-	}
-
-	for _, key := range keys {
-		if err := t.delete(key); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// closeScan closes an iterator that has found a number of keys between low and high, and counts its wasted steps.
-func closeScan(r Reader, it iterator, found int, low, high []byte) error {
+// CloseScan closes an iterator that has found a number of keys between low and high, and counts its wasted steps. c
+// is nil for a state that is read-only.
+func CloseScan(c *Cleaner, it Iterator, found int, low, high []byte) error {
 	wasted := int(it.Stats().InternalStats.PointCount) - freeSteps - found*stepsPerKey
-	if wasted > 0 && r.cleaner != nil {
-		r.cleaner.addWaste(wasted, low, high)
+	if wasted > 0 && c != nil {
+		c.addWaste(wasted, low, high)
 	}
 	return it.Close()
 }
 
-// tombstoneCleaner compacts a range of keys whenever scans have wasted about as much work as the compaction costs. It
+// Cleaner compacts a range of keys whenever scans have wasted about as much work as the compaction costs. It
 // picks the range of the scan that exceeds the budget, so each range's chance is its share of the waste. It runs at
 // most one goroutine, which close ends.
-type tombstoneCleaner struct {
-	budget  int // steps
+type Cleaner struct {
+	// Budget is how many steps scans may waste. It must not change during a scan.
+	Budget int
+
 	compact func(ctx context.Context, low, high []byte)
 	running sync.WaitGroup
 
@@ -76,11 +50,11 @@ type tombstoneCleaner struct {
 }
 
 // addWaste counts the steps that a scan has wasted in a range. It doesn't block.
-func (c *tombstoneCleaner) addWaste(steps int, low, high []byte) {
+func (c *Cleaner) addWaste(steps int, low, high []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.wasted += steps
-	if c.wasted < c.budget || c.cancel != nil || c.isClosed {
+	if c.wasted < c.Budget || c.cancel != nil || c.isClosed {
 		return
 	}
 
@@ -98,7 +72,15 @@ func (c *tombstoneCleaner) addWaste(steps int, low, high []byte) {
 	})
 }
 
-func (c *tombstoneCleaner) close() {
+// Wasted waits for a compaction that is running, and returns the steps that scans have wasted since the last one.
+func (c *Cleaner) Wasted() int {
+	c.running.Wait()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.wasted
+}
+
+func (c *Cleaner) close() {
 	c.mu.Lock()
 	c.isClosed = true
 	if c.cancel != nil {
@@ -110,11 +92,11 @@ func (c *tombstoneCleaner) close() {
 }
 
 // compactRange makes Pebble drop the tombstones and overwritten values from low to high, inclusive.
-func (s *State) compactRange(ctx context.Context, low, high []byte) {
+func (s *DB) compactRange(ctx context.Context, low, high []byte) {
 	if s.damage.checkTables() != nil {
 		return // compactions may fail, and each flush then brings a write stall closer
 	}
-	if err := engineOf(s).Compact(ctx, low, append(high, 0), false); err != nil {
+	if err := Pebble(s).Compact(ctx, low, append(high, 0), false); err != nil {
 		s.log.Debug("cannot compact deleted keys", "err", err) // Pebble reports a failing disk to ObserveFlush
 	}
 }
