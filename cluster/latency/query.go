@@ -15,7 +15,6 @@ import (
 	"github.com/parley-chat/parley/internal/slo"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // maxSentMinutes bounds the minutes in one message.
@@ -154,7 +153,7 @@ func addRelistings(view commitlog.LeaderView, m *logpb.Measurements) error {
 		if err != nil {
 			return err
 		}
-		if r := state.FindRegion(roster.GetRecords(), i.GetRegion()); r != nil && !r.GetIsRemoved() {
+		if r := logpb.FindRegion(roster.GetRecords(), i.GetRegion()); r != nil && !r.GetIsRemoved() {
 			m.Incidents = append(m.Incidents, slo.PackIncident(slo.Relisting(slo.UnpackIncident(i))))
 		}
 	}

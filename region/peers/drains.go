@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 // An operator drains a region before maintenance, or retires it with a planned removal. Either region keeps serving
@@ -22,7 +21,7 @@ const impairedAfter = 3 * time.Second
 // record returns a region's record in the latest roster, or nil.
 func (p *Peers) record(region string) *logpb.RegionRecord {
 	if r := p.roster.Load(); r != nil {
-		return state.FindRegion(r.stored.GetRecords(), region)
+		return logpb.FindRegion(r.stored.GetRecords(), region)
 	}
 	return nil
 }

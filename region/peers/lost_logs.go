@@ -9,7 +9,7 @@ import (
 
 // A log that was removed as lost may start again, for example when its power returns. It still links the other regions,
 // and their answers to its greetings name the lost logs of its region. Its first shard then stops for good, which takes
-// the region out of service: see state/admin_roster.go.
+// the region out of service: see package state/internal/roster.
 
 // LostLogs returns the origins of a region's logs that were removed as lost.
 func (p *Peers) LostLogs(region string) []string { return p.record(region).GetLostLogs() }

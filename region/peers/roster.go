@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/shard"
 )
 
@@ -113,7 +112,7 @@ func (p *Peers) Refresh(ctx context.Context) (*logpb.Roster, error) {
 
 // Enlist adds this region to the roster, unless a result of Refresh lists it or its removal is in progress.
 func (p *Peers) Enlist(ctx context.Context, stored *logpb.Roster) error {
-	own := state.FindRegion(stored.GetRecords(), p.name)
+	own := logpb.FindRegion(stored.GetRecords(), p.name)
 	isMissing := own == nil || (own.GetIsRemoved() && stored.GetNewUsersHome() == "")
 	if !isMissing || len(p.Names()) == 0 {
 		return nil

@@ -10,7 +10,6 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/text/escape"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 )
 
 var drainRoute = route{admin.DrainPath, fullAccess, operatorsOnly, jsonHandler((*Backend).drain)}
@@ -28,9 +27,9 @@ func (b *Backend) drain(ctx context.Context, req admin.DrainRequest) (none struc
 	switch {
 	case req.DNSWaitSeconds < 0 || req.DNSWaitSeconds > maxDNSWait.Seconds():
 		return none, fmt.Errorf("dns_wait_seconds: %v: want 0 to %v", req.DNSWaitSeconds, maxDNSWait.Seconds())
-	case utf8.RuneCountInString(req.Reason) > state.MaxDrainReason,
+	case utf8.RuneCountInString(req.Reason) > logpb.MaxDrainReason,
 		strings.ContainsFunc(req.Reason, escape.IsControl):
-		return none, fmt.Errorf("reason: want one line of at most %d characters", state.MaxDrainReason)
+		return none, fmt.Errorf("reason: want one line of at most %d characters", logpb.MaxDrainReason)
 	}
 	if err := b.checkClock(); err != nil {
 		return none, err

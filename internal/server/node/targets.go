@@ -11,7 +11,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/commitlog/state"
 	"github.com/parley-chat/parley/region/job"
 )
 
@@ -76,7 +75,7 @@ func (n *Node) listSelf(ctx context.Context, self *logpb.ListedNode) (wasListed 
 	if err != nil {
 		return false, err
 	}
-	if state.FindRegion(roster.GetRecords(), n.cfg.Region).GetIsRemoved() {
+	if logpb.FindRegion(roster.GetRecords(), n.cfg.Region).GetIsRemoved() {
 		return false, nil
 	}
 

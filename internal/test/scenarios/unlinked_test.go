@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/internal/server/status"
 	"github.com/parley-chat/parley/internal/test/worldtest"
-	"github.com/parley-chat/parley/region/commitlog/state"
+	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/history"
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/peers"
@@ -60,7 +60,7 @@ func (w *world) waitUntilListed(region string) {
 	for _, s := range w.running() {
 		w.Eventually(s.Name()+" lists "+region, func() bool {
 			roster, _ := s.Shards()[0].Roster(w.ctx) // nil after an error
-			x := state.FindRegion(roster.GetRecords(), region)
+			x := logpb.FindRegion(roster.GetRecords(), region)
 			return x != nil && !x.GetIsRemoved()
 		})
 	}

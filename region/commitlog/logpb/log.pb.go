@@ -3972,7 +3972,7 @@ func (x *RegionRecord) GetIsLost() bool {
 	return false
 }
 
-// Drain says whether an operator has taken a region out of service: see state/admin_drain.go.
+// Drain says whether an operator has taken a region out of service: see state/internal/roster.
 type Drain struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Region        string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"` // only in a command

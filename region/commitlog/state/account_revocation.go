@@ -20,7 +20,7 @@ import (
 const (
 	// maxTokenID bounds token IDs, in bytes.
 	maxTokenID = 255
-	// maxPruned is how many expired revocations, audit entries or reports are removed in one pruning pass.
+	// maxPruned is how many expired revocations or reports are removed in one pruning pass.
 	maxPruned = 100
 )
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/audit"
 )
 
 // audit writes an entry whose ID is its action, dated in Unix milliseconds.
@@ -33,16 +34,16 @@ func TestAuditLogIsBounded(t *testing.T) {
 	s := rs.at("aa")
 	s.audit(1, "old", true)
 	s.audit(5000, "a", true)
-	s.clock = auditAge.Milliseconds() + 2000
+	s.clock = audit.MaxAge.Milliseconds() + 2000
 	s.audit(s.clock, "b", true)
 	s.audit(2, "expired", true)
 	require.Equal(t, []string{"b", "a"}, s.audited())
 
-	s.meta.AuditEntries = maxAuditEntries
+	s.meta.AuditEntries = audit.MaxEntries
 	s.audit(s.clock+1, "c", false)
 	s.audit(s.clock+1, "c", true)
 	require.Equal(t, []string{"c", "b"}, s.audited())
 
-	tooLarge := &logpb.AuditEntry{Time: 1, Id: "x", Request: string(make([]byte, maxAuditBytes))}
+	tooLarge := &logpb.AuditEntry{Time: 1, Id: "x", Request: string(make([]byte, audit.MaxEntryBytes))}
 	require.Equal(t, coded.BadRequest, s.append(&logpb.Command{Audit: tooLarge})[0].Refusal.Code)
 }

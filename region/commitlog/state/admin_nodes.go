@@ -8,6 +8,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/roster"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -32,7 +33,7 @@ func (t *txn) listNode(x *logpb.ListedNode) (Result, error) {
 	}
 
 	record := &logpb.RegionRecord{Region: t.s.region}
-	if _, err := t.get(regionKey(record), record); err != nil {
+	if _, err := t.get(roster.Key(record), record); err != nil {
 		return Result{}, err
 	}
 	list := &logpb.NodeList{Region: t.s.region}
@@ -89,7 +90,7 @@ func (t *txn) mergeNodeList(x *logpb.NodeList, destinations ...string) error {
 
 // NodeLists returns the lists of the regions that haven't been removed, sorted by region.
 func (r Reader) NodeLists() (all []*logpb.NodeList, err error) {
-	records, err := r.regionRecords()
+	records, err := roster.Records(featureReader{r})
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +101,7 @@ func (r Reader) NodeLists() (all []*logpb.NodeList, err error) {
 			return false, err
 		}
 
-		record := FindRegion(records, x.GetRegion())
+		record := logpb.FindRegion(records, x.GetRegion())
 		if !record.GetIsRemoved() && x.GetGeneration() >= record.GetGeneration() {
 			all = append(all, x)
 		}

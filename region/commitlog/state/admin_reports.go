@@ -15,6 +15,7 @@ import (
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/kv"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -56,7 +57,7 @@ func reportsOfMessage(x *logpb.Report) []byte { return appendReportHash(x.GetCon
 
 // reportPosition returns a report's key in the index of open or closed reports. The newest report sorts first.
 func reportPosition(part byte, at int64, id []byte) []byte {
-	return append([]byte{tableReportIndex}, timeKey(part, math.MaxInt64-at, string(id))...)
+	return append([]byte{tableReportIndex}, kv.TimeKey(part, math.MaxInt64-at, string(id))...)
 }
 
 func reporterPrefix(user string) []byte {

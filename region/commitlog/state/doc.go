@@ -59,10 +59,19 @@
 //	notify    notification settings and pending notifications
 //	e2e       end-to-end encryption and signed records
 //	replica   replication between regions: batches, snapshots, records, backfills, reconciliation and rollbacks
-//	admin     the audit log, reports, lists, SLO measurements, and region-wide state such as placement and failovers
+//	admin     reports, lists, and region-wide state such as placement and failovers
 //
 // Most features have a file whose header comment explains the design. The sections below connect the features that span
 // several files.
+//
+// # Packages
+//
+// A feature that needs little of the rest is a package of its own, which apply_features.go lends the state:
+//
+//	internal/kv            what such a package sees of the state
+//	internal/audit         the audit log
+//	internal/measurements  the data of SLO reports
+//	internal/roster        which regions exist, and which are drained
 //
 // # Replicated records
 //

@@ -1,6 +1,10 @@
 package state
 
-import "github.com/parley-chat/parley/region/commitlog/logpb"
+import (
+	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/audit"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/roster"
+)
 
 // recordKinds declares each kind of record that regions replicate besides the content of conversations. Rows, links,
 // reconciliation, the feeds of nodes and the database all take the kinds from this table. replica_record_rules.go
@@ -137,13 +141,13 @@ func init() {
 	}, {
 		since:   versionAdministration,
 		carrier: carriedIn("_audit", func(e *logpb.Envelope) **logpb.AuditEntry { return &e.Audit }),
-		key:     keyedBy(tableAudit, auditKey),
-		merge:   mergedBy(checkAudit, (*txn).addAudit),
+		key:     keyedBy(tableAudit, audit.Key),
+		merge:   mergedBy(audit.Check, (*txn).addAudit),
 		regions: allRegions,
 		nodes:   noNodes,
 		zone:    neverPinned,
 		content: keptInRow,
-		restore: restoreRule{step: restoreRest, expires: typed(auditExpiry)},
+		restore: restoreRule{step: restoreRest, expires: typed(audit.Expiry)},
 	}, {
 		since:   versionModeration,
 		carrier: carriedIn("_report", func(e *logpb.Envelope) **logpb.Report { return &e.Report }),
@@ -177,8 +181,8 @@ func init() {
 	}, {
 		since:   versionRoster,
 		carrier: carriedIn("_regions", func(e *logpb.Envelope) **logpb.RegionRecord { return &e.Region }),
-		key:     keyedBy(tableRegion, regionKey),
-		merge:   mergedBy(checkRegionRecord, (*txn).mergeRegion),
+		key:     keyedBy(tableRegion, roster.Key),
+		merge:   mergedBy(roster.Check, (*txn).mergeRegion),
 		regions: allRegions,
 		nodes:   noNodes,
 		zone:    neverPinned,

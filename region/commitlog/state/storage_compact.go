@@ -11,6 +11,7 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/kv"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -27,7 +28,7 @@ const compactRows = 100_000
 // the last row removed.
 func (t *txn) compact(x *logpb.Compact) (Result, error) {
 	meta := t.s.meta
-	if err := t.set(timeKey(tableAge, t.now, ""), binary.BigEndian.AppendUint64(nil, meta.GetRows())); err != nil {
+	if err := t.set(kv.TimeKey(tableAge, t.now, ""), binary.BigEndian.AppendUint64(nil, meta.GetRows())); err != nil {
 		return Result{}, err
 	}
 
@@ -104,8 +105,8 @@ func (t *txn) removeRows(upto uint64) error {
 // in tableAge that shows its age.
 func (t *txn) lastRowOlderThan(age uint64) (row uint64, noteKey []byte, err error) {
 	it, err := t.b.NewIter(&pebble.IterOptions{
-		LowerBound: timeKey(tableAge, 0, ""),
-		UpperBound: timeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""),
+		LowerBound: kv.TimeKey(tableAge, 0, ""),
+		UpperBound: kv.TimeKey(tableAge, t.now-int64(min(age, uint64(max(0, t.now))))+1, ""),
 	})
 	if err != nil {
 		return 0, nil, fmt.Errorf("read ages: %w", err)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/engine"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/kv"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -84,8 +85,8 @@ func (r Reader) firstTimeAfter(row uint64) (int64, error) {
 
 		found++
 		spanEnd = at + markerSpan
-		if it.SeekLT(timeKey(tableAge, spanEnd, "")) && isLater() {
-			it.SeekGE(timeKey(tableAge, at, ""))
+		if it.SeekLT(kv.TimeKey(tableAge, spanEnd, "")) && isLater() {
+			it.SeekGE(kv.TimeKey(tableAge, at, ""))
 		}
 	}
 	return 0, engine.CloseScan(r.cleaner, it, found, low, high)

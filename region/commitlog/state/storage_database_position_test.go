@@ -7,6 +7,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/kv"
 )
 
 func TestStorePositionHasTheTimeOfTheFirstRowThatWaits(t *testing.T) {
@@ -46,9 +47,9 @@ func TestTimeAfterSkipsMostAgeMarkers(t *testing.T) {
 	const week = 7 * 24 * 60
 	s.writeKeys(func(x *txn) {
 		for minute := range uint64(week + 1) {
-			require.NoError(t, x.set(timeKey(tableAge, int64(minute)*60_000, ""), binary.BigEndian.AppendUint64(nil, minute)))
+			require.NoError(t, x.set(kv.TimeKey(tableAge, int64(minute)*60_000, ""), binary.BigEndian.AppendUint64(nil, minute)))
 		}
-		require.NoError(t, x.set(timeKey(tableAge, 50*week*60_000, ""), make([]byte, 8)), "from a wrong clock")
+		require.NoError(t, x.set(kv.TimeKey(tableAge, 50*week*60_000, ""), make([]byte, 8)), "from a wrong clock")
 	})
 
 	for stored, minute := range map[uint64]int64{0: 1, 178: 179, 179: 180, 180: 181, week - 2: week - 1, week - 1: week, week: 0} {

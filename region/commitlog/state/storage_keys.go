@@ -5,6 +5,9 @@ import (
 	"fmt"
 
 	"github.com/parley-chat/parley/region/commitlog/engine"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/audit"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/measurements"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/roster"
 	"github.com/parley-chat/parley/region/event"
 )
 
@@ -150,8 +153,16 @@ var (
 	tableReportIndex = withUserData('[', kept(Username, reportsStay), notExported(isModeration))
 	// ID of a report -> Report, with only its text
 	tableReportedText = withUserData('5', cleared(), notExported(isModeration))
-	// inverted time in Unix microseconds (see auditKey), ID -> AuditEntry
-	tableAudit = withUserData('7',
+)
+
+// The tables of the packages in internal, which describe them.
+var (
+	tableRegion = withoutUserData(roster.Table)
+	_           = withoutUserData(measurements.HeartbeatTable)
+	_           = withoutUserData(measurements.IncidentTable)
+	_           = withoutUserData(measurements.MinuteTable)
+
+	tableAudit = withUserData(audit.Table,
 		kept(Username, "an administrator must not be able to hide an action; an entry also has their IP address"),
 		notExported(isAdministration))
 )
@@ -253,12 +264,8 @@ var (
 	tablePlacement = withoutUserData('V') // -> Placement
 	tableKeysInUse = withoutUserData('0') // -> KeysInUse
 	tableFailover  = withoutUserData('F') // region -> Failover: the regions for which this region is the standby
-	tableRegion    = withoutUserData('Y') // region -> RegionRecord
 	tableNodeList  = withoutUserData('{') // region -> NodeList
 
-	tableHeartbeat = withoutUserData('H') // -> Heartbeat
-	tableIncident  = withoutUserData('I') // start, kind, text and reporter -> Incident
-	tableMinute    = withoutUserData('M') // minute since 1970, reporter -> Minute
 )
 
 func convKey(c event.Conv) []byte {

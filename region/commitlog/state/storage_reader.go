@@ -156,6 +156,24 @@ func (r Reader) scan(low, high []byte, f func(key, value []byte) (more bool, err
 	return nil
 }
 
+// scanBackward is scan, but begins with the last key.
+func (r Reader) scanBackward(low, high []byte, f func(key, value []byte) (more bool, err error)) error {
+	it, err := engine.NewIter(r.r, low, high)
+	if err != nil {
+		return fmt.Errorf("read keys before %x: %w", high, err)
+	}
+
+	found := 0
+	for more := it.Last(); more && err == nil; more = more && it.Prev() {
+		found++
+		var value []byte
+		if value, err = it.ValueAndErr(); err == nil {
+			more, err = f(it.Key(), value)
+		}
+	}
+	return errors.Join(err, engine.CloseScan(r.cleaner, it, found, low, high))
+}
+
 // Meta returns the state's metadata, such as the index of the last entry applied.
 func (r Reader) Meta() (*logpb.Meta, error) {
 	m := &logpb.Meta{}

@@ -11,6 +11,9 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/engine"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/audit"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/kv"
+	"github.com/parley-chat/parley/region/commitlog/state/internal/measurements"
 )
 
 // writeKeys changes keys without an entry.
@@ -65,7 +68,7 @@ func TestChoresOfAQuietShardWriteNoRangeTombstones(t *testing.T) {
 		s.writeKeys(func(x *txn) { require.NoError(t, x.clearRoomTables(room)) })
 
 		for table, want := range map[byte]int{
-			tableAge: 8, tableRow: 1, tableMailCount: 1, tableOutcome: 2, tableMinute: 1, tableIncident: 1, tableMembership: 0,
+			tableAge: 8, tableRow: 1, tableMailCount: 1, tableOutcome: 2, measurements.MinuteTable: 1, measurements.IncidentTable: 1, tableMembership: 0,
 		} {
 			require.Equal(t, want, s.sizeOfTable(table), "table %c", table)
 		}
@@ -80,11 +83,11 @@ func TestRangeTombstonesDoNotOverlap(t *testing.T) {
 		defer s.Snapshot().Close() // keeps Pebble from merging tombstones
 		s.writeKeys(func(x *txn) {
 			for i := range int64(keys) {
-				require.NoError(t, x.set(minuteKey(round*keys+i+1, ""), nil))
+				require.NoError(t, x.set(kv.TimeKey(measurements.MinuteTable, round*keys+i+1, ""), nil))
 			}
-			require.NoError(t, x.deleteRange([]byte{tableMinute}, minuteKey((round+1)*keys, "")))
+			require.NoError(t, x.deleteRange([]byte{measurements.MinuteTable}, kv.TimeKey(measurements.MinuteTable, (round+1)*keys, "")))
 		})
-		require.Equal(t, 1, s.sizeOfTable(tableMinute))
+		require.Equal(t, 1, s.sizeOfTable(measurements.MinuteTable))
 	}
 	require.EqualValues(t, rounds, s.flushRangeTombstones())
 }
@@ -108,8 +111,8 @@ func TestRepeatedScansStopSteppingOverThePast(t *testing.T) {
 			scan:  func(s *testRegion) { require.Equal(t, 1, s.sizeOfTable(tableLink)) },
 		},
 		"the audit log": {
-			write: func(x *txn, i int64) error { return x.delete(timeKey(tableAudit, i, "")) },
-			scan:  func(s *testRegion) { s.writeKeys(func(x *txn) { require.NoError(t, x.pruneAudit()) }) },
+			write: func(x *txn, i int64) error { return x.delete(kv.TimeKey(tableAudit, i, "")) },
+			scan:  func(s *testRegion) { s.writeKeys(func(x *txn) { require.NoError(t, audit.Prune(x.forFeature())) }) },
 		},
 	} {
 		s, _ := newCrowd(t, 0)

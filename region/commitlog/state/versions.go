@@ -267,7 +267,7 @@ const (
 
 // Version 9 is released.
 const (
-	// versionRoster is the first version that records which regions exist, and which were removed: see admin_roster.go.
+	// versionRoster is the first version that records which regions exist, and which were removed: see package roster.
 	versionRoster = 9
 	// versionRestoredExpiries is the first version in which a restore deletes the trimmed events that have expired in
 	// the database.
@@ -309,10 +309,10 @@ const (
 	versionEarlyReactions = 10
 	// versionExpiredPins is the first version in which a message that has expired before it arrives has no pin.
 	versionExpiredPins = 10
-	// versionDrains is the first version in which a region can be drained: see admin_drain.go.
+	// versionDrains is the first version in which a region can be drained: see package roster.
 	versionDrains = 10
 	// versionLostLogs is the first version in which a log stops when it learns that it was removed as lost: see
-	// admin_roster.go.
+	// package roster.
 	versionLostLogs = 10
 	// versionUnusedRegions is the first version that records whether a region that only reads this log has users.
 	versionUnusedRegions = 10

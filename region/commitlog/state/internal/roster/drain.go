@@ -1,4 +1,4 @@
-package state
+package roster
 
 import (
 	"cmp"
@@ -11,27 +11,24 @@ import (
 // A drain is part of its region's record in the roster, so every region knows of it and can change it, and it doesn't
 // pass to a new region with the same name. The latest change wins. Package peers says what a drain does.
 
-// MaxDrainReason is the length of the longest reason for a drain, in characters.
-const MaxDrainReason = 200
-
-// setDrain drains a region, or ends its drain. Draining it again changes only who has done so, and why.
-func (t *txn) setDrain(x *logpb.Drain) (Result, error) {
-	if n := utf8.RuneCountInString(x.GetReason()); n > MaxDrainReason {
-		return refuse(coded.BadRequest, "reason: %d characters: want at most %d", n, MaxDrainReason), nil
+// SetDrain drains a region, or ends its drain. Draining it again changes only who has done so, and why.
+func SetDrain(t Txn, x *logpb.Drain) (*coded.Error, error) {
+	if n := utf8.RuneCountInString(x.GetReason()); n > logpb.MaxDrainReason {
+		return coded.Errorf(coded.BadRequest, "reason: %d characters: want at most %d", n, logpb.MaxDrainReason), nil
 	}
 
 	record := &logpb.RegionRecord{Region: x.GetRegion()}
-	isKnown, err := t.get(regionKey(record), record)
+	isKnown, err := t.Get(Key(record), record)
 	if err != nil {
-		return Result{}, err
+		return nil, err
 	}
 	if !isKnown {
-		return refuse(coded.NotFound, "region: %.70q: want a region that was linked to %s",
-			x.GetRegion(), t.s.region), nil
+		return coded.Errorf(coded.NotFound, "region: %.70q: want a region that was linked to %s",
+			x.GetRegion(), t.Region()), nil
 	}
 
 	old := record.GetDrain()
-	record.Drain = &logpb.Drain{Ts: max(t.now, old.GetTs()+1)}
+	record.Drain = &logpb.Drain{Ts: max(t.Now(), old.GetTs()+1)}
 	if d := record.GetDrain(); x.GetIsDrained() {
 		d.IsDrained = true
 		d.By = x.GetBy()
@@ -39,7 +36,7 @@ func (t *txn) setDrain(x *logpb.Drain) (Result, error) {
 		d.Since = cmp.Or(old.GetSince(), x.GetSince())
 		d.LeaveAt = min(cmp.Or(old.GetLeaveAt(), x.GetLeaveAt()), x.GetLeaveAt())
 	}
-	return Result{}, t.mergeRegion(record)
+	return nil, Merge(t, record)
 }
 
 // laterDrain returns the later of two changes, either of which may be nil. At the same time, an undo wins.
