@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // SendHook is where an app's backend accepts or rejects each message. Without a URL there is none.
@@ -26,8 +26,8 @@ const (
 )
 
 // SendHookPlace returns where the send hook is declared to be.
-func (c *Config) SendHookPlace() storage.Place {
-	return storage.Place{Setting: "send_hook.zone", Zone: c.SendHook.Zone, Regions: c.StorageZones()[c.SendHook.Zone]}
+func (c *Config) SendHookPlace() residency.Place {
+	return residency.Place{Setting: "send_hook.zone", Zone: c.SendHook.Zone, Regions: c.StorageZones()[c.SendHook.Zone]}
 }
 
 func (r *reader) checkSendHook(c *Config) {

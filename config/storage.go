@@ -8,14 +8,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // Storage returns the places beside the log to which the node writes content, with their declared zones.
-func (c *Config) Storage() []storage.Place {
-	var all []storage.Place
-	add := func(kind storage.Kind, location, setting, zone string) {
-		all = append(all, storage.Place{
+func (c *Config) Storage() []residency.Place {
+	var all []residency.Place
+	add := func(kind residency.Kind, location, setting, zone string) {
+		all = append(all, residency.Place{
 			Kind:     kind,
 			Location: location,
 			Setting:  setting,
@@ -25,21 +25,21 @@ func (c *Config) Storage() []storage.Place {
 	}
 
 	if c.Store.URL != "" {
-		add(storage.Database, DatabaseLocation(c.Store.URL), "store.zone", c.Store.Zone)
+		add(residency.Database, DatabaseLocation(c.Store.URL), "store.zone", c.Store.Zone)
 	}
 	if to := c.FilesTo(); to != "" && c.Files.To == "" && c.Files.Zone == "" { // a folder in data_dir, beside the log
-		all = append(all, storage.Place{
-			Kind:     storage.Files,
+		all = append(all, residency.Place{
+			Kind:     residency.Files,
 			Location: to,
 			Setting:  "files.zone",
 			Zone:     c.Region,
 			Regions:  []string{c.Region},
 		})
 	} else if to != "" {
-		add(storage.Files, to, "files.zone", c.Files.Zone)
+		add(residency.Files, to, "files.zone", c.Files.Zone)
 	}
 	if c.Backup.To != "" {
-		add(storage.Backup, c.Backup.To, "backup.zone", c.Backup.Zone)
+		add(residency.Backup, c.Backup.To, "backup.zone", c.Backup.Zone)
 	}
 	for i := range c.Export {
 		all = append(all, c.ExportPlace(i))
@@ -49,10 +49,10 @@ func (c *Config) Storage() []storage.Place {
 }
 
 // ExportPlace returns where the export target with an index is declared to be.
-func (c *Config) ExportPlace(i int) storage.Place {
+func (c *Config) ExportPlace(i int) residency.Place {
 	t := c.Export[i]
-	return storage.Place{
-		Kind:     storage.Export,
+	return residency.Place{
+		Kind:     residency.Export,
 		Location: t.Name,
 		Setting:  fmt.Sprintf("export[%d].zone", i),
 		Zone:     t.Zone,

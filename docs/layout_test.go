@@ -32,7 +32,7 @@ var layers = [][]string{
 	{"region/feature", "region/job", "region/problem", "region/querypb", "region/regioncall", "region/shard"},
 	{"region/commitlog", "region/internal/disk", "region/internal/lsm"},
 	{"config", "docs", "internal/slo", "internal/transport", "internal/util/s3", "region/keyring"},
-	{"region/commitlog/logpb", "region/storage"},
+	{"region/commitlog/logpb", "region/residency"},
 	{"internal/test/programtest", "internal/text", "internal/util", "region/event"},
 }
 

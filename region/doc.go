@@ -50,7 +50,7 @@
 //	problem                       the errors of admin commands
 //	job                           runs periodic jobs
 //	keyring                       keys for encryption at rest, and their rotation
-//	storage                       the zones of storage
+//	residency                     where storage is, and which pinned rooms it may hold
 //	internal/disk                 full and failing disks
 //	internal/lsm                  the shared cache of Pebble databases, and their purges
 //

@@ -16,7 +16,7 @@ import (
 	"github.com/parley-chat/parley/region/event"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/regioncall"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -35,7 +35,7 @@ type Sources struct {
 	// Status returns the region's nodes.
 	Status func(context.Context) report.Region
 	// Storage returns the storage locations other than the commit log.
-	Storage func() []storage.Place
+	Storage func() []residency.Place
 	// Zones returns the zones that contain this region.
 	Zones func() []string
 }
@@ -77,7 +77,7 @@ type Result struct {
 // Place is a location that holds a subject's data.
 type Place struct {
 	Region   string `json:"region"`   // the region that writes to it
-	Kind     string `json:"kind"`     // log, search index, or a storage.Kind
+	Kind     string `json:"kind"`     // log, search index, or a residency.Kind
 	Location string `json:"location"` // nodes, an address, or the name of an export target
 	// Zones are the zones of the region for a log or an index, and otherwise the declared zone or region.
 	Zones []string `json:"zones,omitempty"`
@@ -145,7 +145,7 @@ func (r *Result) add(answers []answer) {
 			r.AllowedRegions = a.Value.GetAllowedRegions()
 		}
 		for _, p := range a.Value.GetPlaces() {
-			if p.GetKind() != string(storage.Database) {
+			if p.GetKind() != string(residency.Database) {
 				r.Places = append(r.Places, newPlace(p))
 			}
 		}

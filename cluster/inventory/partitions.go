@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/parley-chat/parley/cluster/inventory/internal/inventorypb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -84,7 +84,7 @@ func distinctPartitions(answers []answer) []sighting {
 	var own, foreign []sighting
 	for _, a := range answers {
 		for _, p := range a.Value.GetPlaces() {
-			if p.GetKind() != string(storage.Database) {
+			if p.GetKind() != string(residency.Database) {
 				continue
 			}
 
@@ -115,7 +115,7 @@ func distinctPartitions(answers []answer) []sighting {
 
 // addPartitions adds the partitions of the region's database that contain a subject's data.
 func (s *Sources) addPartitions(ctx context.Context, found *inventorypb.Found, subject Subject) {
-	p, hasDatabase := s.placeOf(storage.Database)
+	p, hasDatabase := s.placeOf(residency.Database)
 	if !hasDatabase {
 		found.Database = noDatabase
 		return

@@ -8,14 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/parley-chat/parley/cluster/inventory/internal/inventorypb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // answerOf returns the answer of a region whose database has some partitions.
 func answerOf(region, database string, partitions ...string) answer {
 	found := &inventorypb.Found{Database: database}
 	for _, name := range partitions {
-		place := &inventorypb.Place{Region: name, Kind: string(storage.Database), Location: "db." + region}
+		place := &inventorypb.Place{Region: name, Kind: string(residency.Database), Location: "db." + region}
 		place.Rows = &inventorypb.Rows{Events: 1}
 		found.Places = append(found.Places, place)
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 const (
@@ -29,8 +29,8 @@ const (
 
 // kinds are the kinds of places, in the order in which a result lists them.
 var kinds = []string{
-	kindLog, kindSearch, string(storage.Database), string(storage.Files), string(storage.Backup),
-	string(storage.Export),
+	kindLog, kindSearch, string(residency.Database), string(residency.Files), string(residency.Backup),
+	string(residency.Export),
 }
 
 // find returns the places of this region that hold data of a user or a room, except file storage.
@@ -75,13 +75,13 @@ func (x *Inventory) find(ctx context.Context, q *inventorypb.FindRequest) (*inve
 	}
 	for _, p := range s.Storage() {
 		switch {
-		case p.Kind == storage.Backup && h.role != "" && p.MayHold(zone):
+		case p.Kind == residency.Backup && h.role != "" && p.MayHold(zone):
 			s.addPlace(found, p, s.backupContent())
-		case p.Kind == storage.Backup && h.role != "":
+		case p.Kind == residency.Backup && h.role != "":
 			s.addPlace(found, p, "paused: only backups taken before it was declared outside the zone")
-		case p.Kind == storage.Export && h.ownEvents > 0 && p.MayHold(zone):
+		case p.Kind == residency.Export && h.ownEvents > 0 && p.MayHold(zone):
 			s.addPlace(found, p, "up to "+count(h.ownEvents, "event"))
-		case p.Kind == storage.Export && h.ownEvents > 0:
+		case p.Kind == residency.Export && h.ownEvents > 0:
 			s.addPlace(found, p, "withheld: only events exported before it was declared outside the zone")
 		}
 	}
@@ -105,17 +105,17 @@ func subjectOf(q *inventorypb.FindRequest) (Subject, error) {
 }
 
 // placeOf returns the region's storage location of a kind that it has at most one of.
-func (s *Sources) placeOf(kind storage.Kind) (_ storage.Place, exists bool) {
+func (s *Sources) placeOf(kind residency.Kind) (_ residency.Place, exists bool) {
 	for _, p := range s.Storage() {
 		if p.Kind == kind {
 			return p, true
 		}
 	}
-	return storage.Place{}, false
+	return residency.Place{}, false
 }
 
 // addPlace adds a storage location other than the commit log.
-func (s *Sources) addPlace(found *inventorypb.Found, p storage.Place, holds string) *inventorypb.Place {
+func (s *Sources) addPlace(found *inventorypb.Found, p residency.Place, holds string) *inventorypb.Place {
 	place := &inventorypb.Place{Region: s.Region.Name(), Kind: string(p.Kind), Location: p.Location, Holds: holds}
 	if p.Zone != "" {
 		place.Zones = []string{p.Zone}
@@ -171,7 +171,7 @@ func (x *Inventory) findFiles(ctx context.Context, q *inventorypb.FindFilesReque
 	defer end()
 
 	found := &inventorypb.Found{}
-	place, hasFiles := s.placeOf(storage.Files)
+	place, hasFiles := s.placeOf(residency.Files)
 	if !hasFiles {
 		return found, nil
 	}

@@ -11,7 +11,7 @@ import (
 
 	signed "github.com/parley-chat/parley/internal/util/webhook"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // Target is a system that receives events.
@@ -28,7 +28,7 @@ type Target struct {
 	Secret   string // the user's password, or the key that signs the requests of a webhook
 	CA       string // certificates in PEM that may sign the target's certificate, or "" for the system roots
 	// Place says where the target is. It gets no events of pinned rooms that it may not hold.
-	Place storage.Place
+	Place residency.Place
 }
 
 // Check returns an error if the secret or the certificates cannot be used.

@@ -27,8 +27,8 @@ import (
 	"github.com/parley-chat/parley/region/files/internal/filespb"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/regioncall"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/storage"
 )
 
 // Config configures the files of a node.
@@ -53,7 +53,7 @@ type Config struct {
 	// Regions returns the names of the other regions, sorted; nil means that there are none.
 	Regions func() []string
 	// Place returns where the bucket is declared to be. Nil means in this region.
-	Place func() storage.Place
+	Place func() residency.Place
 	// Conn returns a connection to another region.
 	Conn func(region string) (grpc.ClientConnInterface, error)
 	// Now is the node's clock; nil means time.Now.

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/storage"
 )
 
 // placedBucket is a Bucket that rejects writes while it is outside the zone of any of the region's pinned rooms. It
@@ -40,7 +40,7 @@ func (f *Files) unplacedVault() vault {
 
 // isOutside reports whether the bucket is known to reject writes. Other regions' files are then streamed, not copied.
 func (f *Files) isOutside(ctx context.Context) bool {
-	return f.cfg.Place != nil && errors.As(f.checkPlace(ctx), new(*storage.OutsideError))
+	return f.cfg.Place != nil && errors.As(f.checkPlace(ctx), new(*residency.OutsideError))
 }
 
 // checkPlace returns an error that wraps shard.ErrUnavailable unless the bucket may hold all rooms of the region.
@@ -51,7 +51,7 @@ func (f *Files) checkPlace(ctx context.Context) error {
 	}
 
 	err = r.Zones.CheckStorage(ctx, f.cfg.Place())
-	if errors.As(err, new(*storage.OutsideError)) {
+	if errors.As(err, new(*residency.OutsideError)) {
 		return fmt.Errorf("%w: %w", shard.ErrUnavailable, err)
 	}
 	return err

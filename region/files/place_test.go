@@ -6,7 +6,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // A deletion writes to the bucket if it must hold the file, or tell a holder again.
@@ -18,7 +18,7 @@ func TestBucketOutsideTheZoneStillRemovesDeletedFiles(t *testing.T) {
 	w.work()
 
 	w.pinnedRoom("west", us)
-	home.cfg.Place = func() storage.Place { return storage.Place{Zone: ap, Regions: []string{ap}} }
+	home.cfg.Place = func() residency.Place { return residency.Place{Zone: ap, Regions: []string{ap}} }
 	home.cfg.Bucket = placedBucket{home.cfg.Bucket, home.Files}
 	require.True(t, home.isOutside(t.Context()))
 

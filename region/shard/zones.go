@@ -5,7 +5,7 @@ import (
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // StoredZones returns the distinct zones of the pinned rooms that the shard has, or has had.
@@ -23,9 +23,9 @@ var storedZonesQuery = register(query[noArgs, []*logpb.Zone]{
 	decodeReply:   field((*reply).GetZones),
 })
 
-// CheckStorage returns a *storage.OutsideError if the shard has pinned rooms that a place may not hold. The answer
+// CheckStorage returns a *residency.OutsideError if the shard has pinned rooms that a place may not hold. The answer
 // covers everything that was read from the shard before the call.
-func (s Shard) CheckStorage(ctx context.Context, p storage.Place) error {
+func (s Shard) CheckStorage(ctx context.Context, p residency.Place) error {
 	zones, err := s.StoredZones(ctx)
 	if err != nil {
 		return err

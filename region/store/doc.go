@@ -1,5 +1,5 @@
-// Package store writes the history of a region to a SQL database, and reads older messages from it. The database is
-// CockroachDB for all regions, or PostgreSQL at one site.
+// Package store writes the history of a region to a SQL database, and reads older messages from it. The database is a
+// PostgreSQL for each region, or one PostgreSQL or CockroachDB that regions share.
 //
 // # Terms
 //
@@ -16,8 +16,8 @@
 //     transaction checks that.
 //   - Content counts as missing only if the database has reached the log's position (position.go).
 //   - Each region writes to its own partitions, and reads no others to serve its users.
-//   - A partition gets the whole history of the region's replicas, and only through the log.
-//     So the region reads that history by itself, and deletions reach it (backfill.go).
+//   - A partition gets the whole history of the region's replicas, and only through the log. So the region
+//     reads that history by itself, and deletions reach it (backfill.go).
 //   - After the recovery of a log, the writer first copies into it what the database has and the log lacks: events, and
 //     the records beside them, such as revocations and blocks. No secret of an invitation or a bot is in the database.
 //   - Restoring a dump that is younger than log.keep loses nothing (trim.go). An older dump loses only the content that

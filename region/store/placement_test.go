@@ -12,7 +12,7 @@ import (
 	"github.com/parley-chat/parley/internal/test/storetest"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 func TestCockroachDBMustKeepReplicasInsideAZone(t *testing.T) {
@@ -94,7 +94,7 @@ func TestDatabaseKeepsTheZoneOfARoom(t *testing.T) { storetest.Each(t, testZoneI
 func testZoneIsKept(t *testing.T, url string) {
 	near, far := migrate(t, url)
 	eu := newTestRegion(t, far, url)
-	eu.cfg.Place = func() storage.Place { return storage.Place{Regions: []string{far}} }
+	eu.cfg.Place = func() residency.Place { return residency.Place{Regions: []string{far}} }
 	backup := filepath.Join(t.TempDir(), "backup")
 	eu.save(backup)
 	st := eu.open()

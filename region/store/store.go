@@ -22,8 +22,8 @@ import (
 	"github.com/parley-chat/parley/internal/util/admission"
 	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/storage"
 )
 
 // Config configures a Store.
@@ -47,7 +47,7 @@ type Config struct {
 	OnUnavailable func() (restored func())
 	// Place returns where the database is declared to be. While a shard has pinned rooms that it may not hold, the
 	// shard is not written. Nil means that nothing is declared.
-	Place func() storage.Place
+	Place func() residency.Place
 	// Keyring encrypts content. Nil means that nothing is encrypted.
 	Keyring *keyring.Keyring
 	// Jobs runs the periodic work. Nil means a runner whose metrics are not exported.
@@ -119,7 +119,7 @@ func Open(cfg Config) (*Store, error) {
 	}
 
 	if cfg.Place == nil {
-		cfg.Place = func() storage.Place { return storage.Place{Kind: storage.Database, Setting: "store.zone"} }
+		cfg.Place = func() residency.Place { return residency.Place{Kind: residency.Database, Setting: "store.zone"} }
 	}
 	cfg.Timeout = cmp.Or(cfg.Timeout, defaultTimeout)
 	cfg.CheckInterval = cmp.Or(cfg.CheckInterval, defaultCheckInterval)

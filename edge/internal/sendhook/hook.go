@@ -18,7 +18,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/webhook"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 const (
@@ -38,7 +38,7 @@ type Config struct {
 	// AcceptsOnFailure lets messages pass while the hook fails.
 	AcceptsOnFailure bool
 	// Place says where the hook runs. It gets no content of pinned rooms that it may not hold.
-	Place storage.Place
+	Place residency.Place
 }
 
 // Hook is the URL that decides about messages.

@@ -20,7 +20,7 @@ import (
 	"github.com/parley-chat/parley/internal/text/sentence"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 var secret = base64.StdEncoding.EncodeToString([]byte(strings.Repeat("k", 32)))
@@ -30,7 +30,7 @@ func newHook(t testing.TB, serve http.HandlerFunc) *Hook {
 	t.Helper()
 	backend := httptest.NewServer(serve)
 	t.Cleanup(backend.Close)
-	place := storage.Place{Regions: []string{"eu-west"}}
+	place := residency.Place{Regions: []string{"eu-west"}}
 	hook, err := New(Config{URL: backend.URL + "/?key=private", Secret: secret, Timeout: time.Minute, Place: place})
 	require.NoError(t, err)
 	return hook

@@ -22,7 +22,7 @@ import (
 	"github.com/parley-chat/parley/region/accounts"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -89,9 +89,9 @@ type SignIn interface {
 // Storage applies a node's zones to the places where it stores data.
 type Storage interface {
 	// BackupPlace returns the place of a one-off backup that declares a zone, a region or "".
-	BackupPlace(zone string) (storage.Place, error)
+	BackupPlace(zone string) (residency.Place, error)
 	// CopyShard returns a copy of a shard and its size, unless the place may not hold the region's pinned rooms.
-	CopyShard(ctx context.Context, shard int, to storage.Place) (io.ReadCloser, int64, error)
+	CopyShard(ctx context.Context, shard int, to residency.Place) (io.ReadCloser, int64, error)
 	// Problems returns the storage that is not declared to be inside a zone that requires it.
 	Problems(ctx context.Context) []admin.StorageProblem
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/files"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 var (
@@ -52,7 +52,7 @@ func (b *Backend) copyShard(w http.ResponseWriter, r *http.Request) {
 	}
 
 	content, size, err := b.Storage.CopyShard(r.Context(), req.Shard, place)
-	if errors.As(err, new(*storage.OutsideError)) {
+	if errors.As(err, new(*residency.OutsideError)) {
 		http.Error(w, err.Error(), http.StatusUnprocessableEntity)
 		return
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/internal/transfer/exporter"
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/region/problem"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 var (
@@ -24,7 +24,7 @@ var (
 func (b *Backend) newExporter() *exporter.Exporter {
 	return exporter.New(&b.Host, exporter.Sources{
 		Now:     b.Now,
-		Place:   func(zone string) (storage.Place, error) { return b.Storage.BackupPlace(zone) },
+		Place:   func(zone string) (residency.Place, error) { return b.Storage.BackupPlace(zone) },
 		Members: b.exportedMembers,
 	})
 }

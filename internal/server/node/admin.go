@@ -8,7 +8,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/adminserver"
 	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/server/status"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // adminPart runs the commands of operators and administrators.
@@ -75,7 +75,7 @@ func (n *Node) newInventory() *inventory.Inventory {
 		Database: n.database,
 		Files:    n.files,
 		Status:   n.report.Region,
-		Storage:  func() []storage.Place { return n.storage.Load().places },
+		Storage:  func() []residency.Place { return n.storage.Load().places },
 		Zones:    func() []string { return n.storage.Load().zoneNames() },
 	})
 }

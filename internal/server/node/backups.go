@@ -14,7 +14,7 @@ import (
 	"github.com/parley-chat/parley/region/backup"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // backupsPart backs up the region on a schedule.
@@ -31,7 +31,7 @@ func backupsPart(n *Node) part {
 				return err
 			}
 
-			place := n.placeOf(storage.Backup)
+			place := n.placeOf(residency.Backup)
 			cfg := backup.Config{
 				Region:  n.cfg.Region,
 				Shards:  len(n.region.Shards()),

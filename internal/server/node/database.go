@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/cluster/report"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/store"
 )
 
@@ -22,7 +22,7 @@ func databasePart(n *Node) part {
 				KeepContent:     n.cfg.Log.Keep,
 				MaxBacklogBytes: uint64(n.cfg.Store.UnflushedBytes),
 				WriteInterval:   store.WriteInterval,
-				Place:           n.placeOf(storage.Database),
+				Place:           n.placeOf(residency.Database),
 				OnUnavailable:   n.beginDatabaseOutage,
 				Keyring:         n.keyring,
 				Jobs:            n.jobs,

@@ -20,8 +20,8 @@ import (
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
 	"github.com/parley-chat/parley/region/keyring"
+	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/shard"
-	"github.com/parley-chat/parley/region/storage"
 )
 
 const (
@@ -51,7 +51,7 @@ func filesPart(n *Node) part {
 				CopyBytes:   int64(n.cfg.Files.CopyBytes),
 				PurgeWithin: n.cfg.Log.PurgeWithin,
 				Types:       n.cfg.Files.Types,
-				Place:       n.placeOf(storage.Files),
+				Place:       n.placeOf(residency.Files),
 				Conn:        func(region string) (grpc.ClientConnInterface, error) { return n.links.Conn(region) },
 				Regions:     func() []string { return n.region.Peers.All() },
 				Now:         n.now,

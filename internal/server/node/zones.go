@@ -11,7 +11,7 @@ import (
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/admin"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // zonesPart reloads the zones, and those that the database, file storage and backups declare. A declaration whose
@@ -45,7 +45,7 @@ func zonesPart(n *Node) part {
 // zones that list its region.
 func CheckDatabaseZone(c *config.Config, url string) error {
 	declared := storageOf(c)
-	database := declared.place(storage.Database)
+	database := declared.place(residency.Database)
 	if database.Location != config.DatabaseLocation(url) {
 		return nil
 	}
@@ -55,7 +55,7 @@ func CheckDatabaseZone(c *config.Config, url string) error {
 // declaredStorage is what a configuration says about where the node's storage is. It is immutable: a reload creates a
 // new one.
 type declaredStorage struct {
-	places    []storage.Place
+	places    []residency.Place
 	zones     []*logpb.Zone       // those that list the node's region
 	regionsAt map[string][]string // the regions of each zone or region that storage can declare
 }
@@ -71,18 +71,18 @@ func storageOf(c *config.Config) *declaredStorage {
 }
 
 // place returns the database, the file storage or the backup target.
-func (d *declaredStorage) place(kind storage.Kind) storage.Place {
-	if i := slices.IndexFunc(d.places, func(p storage.Place) bool { return p.Kind == kind }); i >= 0 {
+func (d *declaredStorage) place(kind residency.Kind) residency.Place {
+	if i := slices.IndexFunc(d.places, func(p residency.Place) bool { return p.Kind == kind }); i >= 0 {
 		return d.places[i]
 	}
-	return storage.Place{Kind: kind}
+	return residency.Place{Kind: kind}
 }
 
 // regions returns the regions in which the database, the files and the backups may be. An export target does not count:
 // it skips the rooms that it may not hold.
 func (d *declaredStorage) regions() (all []string) {
 	for _, p := range d.places {
-		if p.Kind != storage.Export {
+		if p.Kind != residency.Export {
 			all = append(all, p.Regions...)
 		}
 	}
@@ -97,24 +97,24 @@ func (d *declaredStorage) zoneNames() (names []string) {
 }
 
 // placeOf returns a function that returns where the node's storage of a kind is currently declared to be.
-func (n *Node) placeOf(kind storage.Kind) func() storage.Place {
-	return func() storage.Place { return n.storage.Load().place(kind) }
+func (n *Node) placeOf(kind residency.Kind) func() residency.Place {
+	return func() residency.Place { return n.storage.Load().place(kind) }
 }
 
 // zonedStorage checks the storage of a started node against the zones of its pinned rooms.
 type zonedStorage struct{ node *Node }
 
 // BackupPlace implements adminserver.Storage.
-func (s zonedStorage) BackupPlace(zone string) (storage.Place, error) {
+func (s zonedStorage) BackupPlace(zone string) (residency.Place, error) {
 	regionsAt := s.node.storage.Load().regionsAt
 	if zone != "" && len(regionsAt[zone]) == 0 {
-		return storage.Place{}, fmt.Errorf("--zone %q: want one of %v", zone, slices.Sorted(maps.Keys(regionsAt)))
+		return residency.Place{}, fmt.Errorf("--zone %q: want one of %v", zone, slices.Sorted(maps.Keys(regionsAt)))
 	}
-	return storage.Place{Kind: storage.Backup, Setting: "--zone", Zone: zone, Regions: regionsAt[zone]}, nil
+	return residency.Place{Kind: residency.Backup, Setting: "--zone", Zone: zone, Regions: regionsAt[zone]}, nil
 }
 
 // CopyShard implements adminserver.Storage.
-func (s zonedStorage) CopyShard(ctx context.Context, shard int, to storage.Place) (io.ReadCloser, int64, error) {
+func (s zonedStorage) CopyShard(ctx context.Context, shard int, to residency.Place) (io.ReadCloser, int64, error) {
 	n := s.node
 	if err := n.region.Zones.CheckStorage(ctx, to); err != nil { // all shards, so that no partial backup is written
 		return nil, 0, err
@@ -130,12 +130,12 @@ func (s zonedStorage) CopyShard(ctx context.Context, shard int, to storage.Place
 }
 
 // effectsOnStoredRooms says what a region does about storage outside the zone of rooms that it already has.
-var effectsOnStoredRooms = map[storage.Kind]string{
-	storage.Database: "This region has such rooms, so their shards are not written to the database: " +
+var effectsOnStoredRooms = map[residency.Kind]string{
+	residency.Database: "This region has such rooms, so their shards are not written to the database: " +
 		"the rows wait in the commit log",
-	storage.Files:  "This region has such rooms, so it stores no new files",
-	storage.Backup: "This region has such rooms, so it makes no backups",
-	storage.Export: "This region has such rooms, and the target receives none of their events",
+	residency.Files:  "This region has such rooms, so it stores no new files",
+	residency.Backup: "This region has such rooms, so it makes no backups",
+	residency.Export: "This region has such rooms, and the target receives none of their events",
 }
 
 // Problems implements adminserver.Storage. It covers the pinned rooms in the commit log, and the zones that list the

@@ -17,7 +17,7 @@ import (
 	"github.com/parley-chat/parley/region/homes"
 	"github.com/parley-chat/parley/region/link/linkpb"
 	"github.com/parley-chat/parley/region/querypb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 var (
@@ -171,7 +171,7 @@ func TestRegionTakesOnNoRoomThatItsStorageMayNotHold(t *testing.T) {
 		bb.waitForHoldings("@aa", "@cc", "ab")
 		pinned := w.pin("ann", "ben")
 		bb.requireNoTrace(pinned)
-		require.NoError(t, bb.Zones.CheckStorage(w.ctx, storage.Place{Regions: widerAB["ab"]}))
+		require.NoError(t, bb.Zones.CheckStorage(w.ctx, residency.Place{Regions: widerAB["ab"]}))
 		w.waitUntilBBCannotJoin(pinned)
 
 		bb.Zones.Set(widerAB, "bb")

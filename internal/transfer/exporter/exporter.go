@@ -7,7 +7,7 @@ import (
 	"github.com/parley-chat/parley/internal/server/hosting"
 	"github.com/parley-chat/parley/internal/transfer/archive"
 	"github.com/parley-chat/parley/internal/util/share"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // Exporter writes the archives that are requested at a node.
@@ -23,7 +23,7 @@ type Sources struct {
 	// Now dates an archive.
 	Now func() time.Time
 	// Place returns where an archive is stored, given its declared zone or region, which may be "".
-	Place func(zone string) (storage.Place, error)
+	Place func(zone string) (residency.Place, error)
 	// Members returns a page of a room's members as a region has them, and where the next page begins, if any.
 	Members func(ctx context.Context, region, room, after string) (page []archive.Member, next string, _ error)
 }

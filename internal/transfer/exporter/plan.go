@@ -15,7 +15,7 @@ import (
 	"github.com/parley-chat/parley/internal/util/progress"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 const (
@@ -32,8 +32,8 @@ type Recipient struct {
 	User            string // "" for an operator
 	IsAdministrator bool
 
-	home  string        // of the user
-	place storage.Place // where the operator stores the archive
+	home  string          // of the user
+	place residency.Place // where the operator stores the archive
 }
 
 // export is the plan of an archive.

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/parley-chat/parley/region/commitlog/logpb"
-	"github.com/parley-chat/parley/region/storage"
+	"github.com/parley-chat/parley/region/residency"
 )
 
 // Stored returns the StoredZones of all shards, including duplicates. After an error it returns those read so far.
@@ -20,7 +20,7 @@ func (z *Zones) Stored(ctx context.Context) (all []*logpb.Zone, err error) {
 }
 
 // CheckStorage is Shard.CheckStorage for all shards.
-func (z *Zones) CheckStorage(ctx context.Context, p storage.Place) error {
+func (z *Zones) CheckStorage(ctx context.Context, p residency.Place) error {
 	if len(p.Regions) == 1 && p.Regions[0] == z.name {
 		return nil // each room in this log allows this region
 	}

@@ -1,4 +1,4 @@
-package storage
+package residency
 
 import (
 	"fmt"
