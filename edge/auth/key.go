@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/parley-chat/parley/internal/text/textfile"
 )
@@ -74,7 +76,7 @@ func ReadKey(id, file string) (Key, error) {
 		return Key{}, fmt.Errorf("read secret: %w", err)
 	}
 
-	k := Key{ID: id, Secret: cutLineEnd(textfile.Decode(data))}
+	k := Key{ID: id, Secret: cutLineEnd(decodeSecret(data))}
 	if len(k.Secret) < minSecret {
 		return Key{}, fmt.Errorf(
 			`read secret: %s has %d bytes: want at least %d, for example from "openssl rand -hex 32"`,
@@ -88,6 +90,29 @@ func ReadKey(id, file string) (Key, error) {
 	}
 
 	return k, nil
+}
+
+// decodeSecret returns the text in a file as UTF-8. A secret may also be random bytes, which stay as they are, even if
+// they happen to begin like a byte order mark.
+func decodeSecret(data []byte) []byte {
+	text := textfile.Decode(data)
+
+	length, ascii := 0, 0
+	for _, c := range string(text) {
+		if c == utf8.RuneError || (unicode.IsControl(c) && c != '\n' && c != '\r' && c != '\t') {
+			return data
+		}
+		length++
+		if c < utf8.RuneSelf {
+			ascii++
+		}
+	}
+
+	// Random bytes are mostly valid UTF-16 too. Text of operators in UTF-16 has ASCII letters, digits or line ends.
+	if isUTF16 := !bytes.HasSuffix(data, text); isUTF16 && 8*ascii < length {
+		return data
+	}
+	return text
 }
 
 func cutLineEnd(secret []byte) []byte {

@@ -2,8 +2,7 @@
 // shells on any system save them.
 //
 // Read returns UTF-8 without a byte order mark, also where the file is in UTF-16, as Notepad and PowerShell write it.
-// Binary data is returned unchanged, even if it happens to begin like a byte order mark. KeyPair reads a certificate
-// with its key in the same way.
+// KeyPair reads a certificate with its key in the same way.
 //
 // Lines and Secret leave out comments. Every file of lines is read through them, so a comment means the same in all.
 //

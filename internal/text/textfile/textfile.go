@@ -7,8 +7,6 @@ import (
 	"errors"
 	"io"
 	"os"
-	"unicode"
-	"unicode/utf8"
 
 	encoding "golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -39,26 +37,7 @@ func NewReader(r io.Reader) io.Reader {
 
 // Decode returns text that begins with a byte order mark in UTF-8 without the mark, and all other data unchanged.
 func Decode(data []byte) []byte {
-	text, _, err := transform.Bytes(encoding.BOMOverride(transform.Nop), data)
-	if err != nil || bytes.Equal(text, data) {
-		return data
-	}
-
-	length, ascii := 0, 0
-	for _, c := range string(text) {
-		if c == utf8.RuneError || (unicode.IsControl(c) && c != '\n' && c != '\r' && c != '\t') {
-			return data // binary
-		}
-		length++
-		if c < utf8.RuneSelf {
-			ascii++
-		}
-	}
-
-	// Random bytes are mostly valid UTF-16 too. Text of operators in UTF-16 has ASCII letters, digits or line ends.
-	if utf8Marked := bytes.HasSuffix(data, text); !utf8Marked && 8*ascii < length {
-		return data
-	}
+	text, _, _ := transform.Bytes(encoding.BOMOverride(transform.Nop), data) // it replaces what is invalid
 	return text
 }
 

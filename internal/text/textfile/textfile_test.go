@@ -44,9 +44,3 @@ func TestReaderHoldsBackNoLine(t *testing.T) {
 		require.NoError(t, r.Close())
 	}
 }
-
-func TestBinaryDataThatBeginsLikeAMarkIsUnchanged(t *testing.T) {
-	for _, data := range []string{"\xff\xfe\x00\x01\x02\x03", "\xff\xfe" + strings.Repeat("\x31\x4e", 16), "\xfe\xff\xd8\x00\x12", "\xff\xfe\x41", "\xef\xbb\xbf\x00\x80", "\xef\xbb\xbf\x9c"} {
-		require.Equal(t, data, string(Decode([]byte(data))))
-	}
-}
