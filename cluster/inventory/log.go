@@ -93,20 +93,12 @@ func (h *holdings) addRoom(ctx context.Context, r *region.Region, conv event.Con
 
 func (h *holdings) addUser(ctx context.Context, r *region.Region, user string) error {
 	for _, shard := range r.Shards() {
-		var after event.Conv
-		for more := true; more; {
-			convs, err := shard.JoinedConversations(ctx, user, after, pageSize)
-			if err != nil {
-				return err
-			}
-			for _, conv := range convs {
-				if err := h.addEventsOf(ctx, r, conv, user); err != nil {
-					return err
-				}
-				after = conv
-			}
-			h.conversations += len(convs)
-			more = len(convs) == pageSize
+		err := shard.EachJoined(ctx, user, func(conv event.Conv) error {
+			h.conversations++
+			return h.addEventsOf(ctx, r, conv, user)
+		})
+		if err != nil {
+			return err
 		}
 	}
 

@@ -200,29 +200,13 @@ func (x *erasure) note(err error) { x.err = cmp.Or(x.err, err) }
 
 // eraseJoined erases the user's content in the conversations of a shard that the user is or was in.
 func (x *erasure) eraseJoined(ctx context.Context, sh shard.Shard) error {
-	return eachJoined(ctx, sh, x.user, func(conv event.Conv) error {
+	return sh.EachJoined(ctx, x.user, func(conv event.Conv) error {
 		snapshot, err := sh.ConversationSnapshot(ctx, conv)
 		if err == nil && snapshot != nil {
 			x.eraseConversation(ctx, sh, snapshot)
 		}
 		return err
 	})
-}
-
-// eachJoined visits the conversations of a shard that a user is or was in, up to the first error.
-func eachJoined(ctx context.Context, sh shard.Shard, user string, visit func(event.Conv) error) error {
-	for after := (event.Conv{}); ; {
-		convs, err := sh.JoinedConversations(ctx, user, after, 1000)
-		if err != nil || len(convs) == 0 {
-			return err
-		}
-		for _, conv := range convs {
-			if err := visit(conv); err != nil {
-				return err
-			}
-		}
-		after = convs[len(convs)-1]
-	}
 }
 
 // eraseConversation erases the user's content in one conversation. Of the members' home regions, the one whose name

@@ -56,7 +56,7 @@ func (er *Eraser) RoomSigners(ctx context.Context, user string) (signers RoomSig
 
 	finder := KeyRecordsOf(user, own).NewSignerFinder()
 	for _, sh := range er.shards {
-		err := eachJoined(ctx, sh, user, func(conv event.Conv) error {
+		err := sh.EachJoined(ctx, user, func(conv event.Conv) error {
 			if !conv.IsEncrypted() {
 				return nil
 			}

@@ -53,8 +53,8 @@ type local struct {
 // usersPerPage is how many users one query returns.
 const usersPerPage = 1000
 
-// eachUserOf calls visit for each user of a shard whose home region is home, sorted by name.
-func (l *local) eachUserOf(ctx context.Context, home string, number int, visit func(*logpb.UserHome)) error {
+// eachUserIn calls visit for each user whose home a shard decides, sorted by name.
+func (l *local) eachUserIn(ctx context.Context, number int, visit func(*logpb.UserHome)) error {
 	for after, more := "", true; more; {
 		page, err := l.shards[number].UserHomes(ctx, after, knob.UserHomesAtOnce.Or(usersPerPage))
 		if err != nil {
@@ -63,11 +63,20 @@ func (l *local) eachUserOf(ctx context.Context, home string, number int, visit f
 
 		for _, u := range page {
 			after = u.GetUser()
-			if u.GetHome() == home && event.UserShard(after, len(l.shards)) == number {
+			if event.UserShard(after, len(l.shards)) == number {
 				visit(u)
 			}
 		}
 		more = len(page) == knob.UserHomesAtOnce.Or(usersPerPage)
 	}
 	return nil
+}
+
+// eachUserOf calls visit for each of those users whose home region is home.
+func (l *local) eachUserOf(ctx context.Context, home string, number int, visit func(*logpb.UserHome)) error {
+	return l.eachUserIn(ctx, number, func(u *logpb.UserHome) {
+		if u.GetHome() == home {
+			visit(u)
+		}
+	})
 }

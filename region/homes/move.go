@@ -11,7 +11,6 @@ import (
 
 	"github.com/parley-chat/parley/internal/util/coded"
 	"github.com/parley-chat/parley/internal/util/fanout"
-	"github.com/parley-chat/parley/internal/util/knob"
 	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/region/commitlog/logpb"
 	"github.com/parley-chat/parley/region/event"
@@ -442,25 +441,17 @@ func (m *Moves) Progress(ctx context.Context, u *logpb.UserHome, convs []event.C
 // UsersToMove returns all users whose home is this region, and those who have moved to the region newHome and
 // may still have replicas here.
 func (m *Moves) UsersToMove(ctx context.Context, newHome string) (users, moved []string, err error) {
-	for i, sh := range m.shards {
-		after := ""
-		for more := true; more; {
-			userHomes, err := sh.UserHomes(ctx, after, knob.UserHomesAtOnce.Or(usersPerPage))
-			if err != nil {
-				return nil, nil, err
-			}
-
-			for _, u := range userHomes {
-				after = u.GetUser()
-				switch {
-				case event.UserShard(after, len(m.shards)) != i:
-				case u.GetHome() == m.name:
-					users = append(users, after)
-				case u.GetHome() == newHome:
-					moved = append(moved, after)
-				}
-			}
-			more = len(userHomes) == knob.UserHomesAtOnce.Or(usersPerPage)
+	visit := func(u *logpb.UserHome) {
+		switch u.GetHome() {
+		case m.name:
+			users = append(users, u.GetUser())
+		case newHome:
+			moved = append(moved, u.GetUser())
+		}
+	}
+	for number := range m.shards {
+		if err := m.eachUserIn(ctx, number, visit); err != nil {
+			return nil, nil, err
 		}
 	}
 

@@ -84,6 +84,25 @@ func (s Shard) JoinedConversations(
 	return joinedConversationsQuery.ask(ctx, s, q)
 }
 
+// joinedPerPage is how many conversations EachJoined reads at a time.
+const joinedPerPage = 1000
+
+// EachJoined visits the conversations on all pages of JoinedConversations, up to the first error.
+func (s Shard) EachJoined(ctx context.Context, user string, visit func(event.Conv) error) error {
+	for after := (event.Conv{}); ; {
+		convs, err := s.JoinedConversations(ctx, user, after, joinedPerPage)
+		if err != nil || len(convs) == 0 {
+			return err
+		}
+		for _, conv := range convs {
+			if err := visit(conv); err != nil {
+				return err
+			}
+		}
+		after = convs[len(convs)-1]
+	}
+}
+
 var joinedConversationsQuery = register(query[*querypb.JoinedConversationsQuery, []event.Conv]{
 	isBulk: true,
 	encodeRequest: func(q *querypb.JoinedConversationsQuery) *request {

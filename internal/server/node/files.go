@@ -14,11 +14,10 @@ import (
 	"github.com/parley-chat/parley/cluster/report"
 	"github.com/parley-chat/parley/config"
 	"github.com/parley-chat/parley/internal/server/systemd"
-	"github.com/parley-chat/parley/internal/util/clock"
-	"github.com/parley-chat/parley/internal/util/retry"
 	"github.com/parley-chat/parley/internal/util/s3"
 	"github.com/parley-chat/parley/region/commitlog"
 	"github.com/parley-chat/parley/region/files"
+	"github.com/parley-chat/parley/region/job"
 	"github.com/parley-chat/parley/region/keyring"
 	"github.com/parley-chat/parley/region/residency"
 	"github.com/parley-chat/parley/region/shard"
@@ -177,13 +176,14 @@ func (n *Node) compareFileStorage(id string) error {
 	return nil
 }
 
-// watchFileStorage logs an error each minute while this node and another one use different file storage. The check at
-// startup cannot find all such nodes: the storage may be unavailable then, and a node without file storage is allowed
-// to start, so that an operator can add the setting one node at a time.
+// watchFileStorage fails while this node and another one use different file storage. The check at startup cannot find
+// all such nodes: the storage may be unavailable then, and a node without file storage is allowed to start, so that an
+// operator can add the setting one node at a time.
 func (n *Node) watchFileStorage(ctx context.Context) {
-	for retry.Sleep(ctx, clock.UntilTick(time.Minute)) {
-		if err := n.checkFileStorage(ctx); err != nil {
-			n.log.Error("some files are not available on all nodes", "err", err)
-		}
-	}
+	n.jobs.Run(ctx, job.Job{
+		Name:     "files_shared",
+		Failure:  "some files are not available on all nodes",
+		Interval: time.Minute,
+		Delay:    time.Minute,
+	}, n.checkFileStorage)
 }

@@ -10,9 +10,6 @@ import (
 	"github.com/parley-chat/parley/region/shard"
 )
 
-// joinedPage is how many of a user's conversations are listed at a time.
-const joinedPage = 1000
-
 var (
 	findGroupsStep = newStep("import-find-groups", reads, (*Importer).findGroups)
 	groupsHereCall = regioncall.DeclareJSON("imported-groups", (*Importer).groupsHere, regionsTimeout)
@@ -49,25 +46,14 @@ func (im *Importer) groupsHere(ctx context.Context, user string) (Groups, error)
 
 // addFrom adds a user's imported groups in a shard.
 func (g Groups) addFrom(ctx context.Context, sh shard.Shard, user string) error {
-	for after := (event.Conv{}); ; {
-		page, err := sh.JoinedConversations(ctx, user, after, joinedPage)
-		if err != nil || len(page) == 0 {
-			return err
+	return sh.EachJoined(ctx, user, func(conv event.Conv) error {
+		if !conv.IsGroup() {
+			return nil
 		}
-
-		for _, conv := range page {
-			if !conv.IsGroup() {
-				continue
-			}
-			c, err := sh.ConversationSnapshot(ctx, conv)
-			if err != nil {
-				return err
-			}
-			if key := c.GetImported().GetFirstKey(); key != "" {
-				g[key] = conv.String()
-			}
+		c, err := sh.ConversationSnapshot(ctx, conv)
+		if key := c.GetImported().GetFirstKey(); key != "" {
+			g[key] = conv.String()
 		}
-
-		after = page[len(page)-1]
-	}
+		return err
+	})
 }
