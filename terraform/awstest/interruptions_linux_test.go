@@ -169,7 +169,7 @@ func (c *cloud) replaceLostRegion(t *testing.T) {
 	c.write(t, "down", "us-east-1")
 	c.write(t, "commands", "")
 	require.Contains(t, c.must(t, "./remove-region us-east --to eu-west --lost --yes"), "you can add a replacement now")
-	require.Regexp(t, `(?s)eu-west: parley admin restart\n.*remove-region --region us-east --to eu-west --lost\n`,
+	require.Regexp(t, `(?s)eu-west: sudo parley admin restart\n.*remove-region --region us-east --to eu-west --lost\n`,
 		c.read(t, "commands"))
 	require.NotContains(t, c.parameter(t, "eu-west", "parley.yaml"), "us-east")
 	require.Equal(t, "eu-west", c.inGeoDNS(t))
