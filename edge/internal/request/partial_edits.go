@@ -1,7 +1,6 @@
 package request
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/parley-chat/parley/edge/wire"
@@ -22,7 +21,7 @@ func addKeptFields(s *Session, f *wire.Send) error {
 	ctx, cancel := progress.WithTimeout(s.Context, forwardTimeout)
 	defer cancel()
 	page, err := s.Region.History.Read(ctx, f.Conv, history.Query{Messages: []event.ID{f.Ref}, Member: s.User})
-	if errors.As(err, new(*coded.Error)) {
+	if coded.CodeOf(err) == coded.NotFound {
 		return nil
 	}
 	if err != nil || len(page.Events) == 0 || page.Events[0].From != s.User {

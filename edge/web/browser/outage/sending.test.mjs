@@ -62,12 +62,18 @@ test('later messages pass waiting forwards, which can be canceled after a reload
   assert.equal(await waiting.count(), 1);
 });
 
+if (SOURCE === 'database') {
+  test('an edit that keeps a field of an old message is refused, so that the field is not lost', async () => {
+    await assert.rejects(room.call('bob', 'PATCH', `/messages/${room.ids['a typo']}`, { data: null }), /history_unavailable/);
+  });
+}
+
 test('nothing else that is sent about an old message waits for it', async () => {
   const id = room.ids['a typo'];
   await room.post('alice', 'a reply', { ref: id });
   await room.call('alice', 'POST', `/messages/${id}/reactions`, { text: '👍' });
   await room.call('bob', 'PUT', `/pins/${id}`);
-  await room.call('bob', 'PATCH', `/messages/${id}`, { text: 'no typo' });
+  await room.call('bob', 'PATCH', `/messages/${id}`, { text: 'no typo', data: null, mentions: null });
   await room.call('bob', 'DELETE', `/messages/${id}`);
 });
 
