@@ -127,17 +127,15 @@ func TestMoveInAnOutageWaitsForTheWholeHistory(t *testing.T) {
 	})
 }
 
-func TestErasureInAnOutageSaysThatItIsIncomplete(t *testing.T) {
+func TestErasureInAnOutageIsPendingUntilItEnds(t *testing.T) {
 	slowtest.Mark(t, "check-simulation")
 	inEachOutage(t, func(t *testing.T, w *world, r *agedRoom, end func()) {
-		operator := w.bb.nodes.Admin()
-		result, err := operator.Erase(w.ctx, admin.EraseRequest{User: "ann"})
-		require.True(t, err != nil || result.Error != "", "%+v", result)
+		result, err := w.bb.nodes.Admin().Erase(w.ctx, admin.EraseRequest{User: "ann"})
+		require.NoError(t, err)
+		require.NotEmpty(t, result.Pending, "%+v", result)
 
 		end()
-		result, err = operator.Erase(w.ctx, admin.EraseRequest{User: "ann"})
-		require.NoError(t, err)
-		require.Empty(t, result.Error)
+		w.waitForErasures()
 		w.WaitLinked()
 		require.Equal(t, freshTexts, shownTexts(r.read(wire.History{})))
 	})
