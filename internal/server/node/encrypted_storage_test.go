@@ -152,7 +152,8 @@ func TestFilesAndBackupsAreMigratedRotatedAndRecovered(t *testing.T) {
 		require.ErrorIs(t, run(lost, []byte{3}, func(*Node) {}), keyring.ErrMissingKey)
 		left, err := os.ReadDir(lost.DataDir)
 		require.NoError(t, err)
-		require.Empty(t, left)
+		require.Len(t, left, 1)
+		require.Equal(t, admin.OwnCredentialFile, left[0].Name(), "which each start replaces")
 		require.NoError(t, run(lost, []byte{key}, func(n *Node) {
 			path, _, err = n.files.SharedPath(ctx, file)
 			require.NoError(t, err)
